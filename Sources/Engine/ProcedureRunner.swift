@@ -25,6 +25,9 @@ package protocol ProcedureRunner: AnyObject {
     /// The names of the keys that the procedure's commands and scripts declare.
     func declaredNames(of procedure: Procedure) -> [[UInt8]]
 
+    /// The procedure's commands as a bundle; nil if one of them needs keys of several slots together.
+    func bundle(of procedure: Procedure) -> CommandBundle?
+
     /// True if the procedure's commands only ask whether keys exist, or delete them.
     func ignoresValues(_ procedure: Procedure) -> Bool
 }

@@ -12,6 +12,8 @@ extension CommandRunner {
         }
     }
 
+    package func bundle(of procedure: Procedure) -> CommandBundle? { CommandBundle(procedure) }
+
     package func ignoresValues(_ procedure: Procedure) -> Bool {
         procedure.commands.allSatisfy { CommandTable.find($0.slice(0))?.ignoresValues == true }
     }

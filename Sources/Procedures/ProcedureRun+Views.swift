@@ -12,9 +12,12 @@ extension ProcedureRun {
         draft.settle()
         let start: Draft.Mark = draft.mark()
         let script: Script? = command.script?.takeUnretainedValue()
-        guard command.withArguments({ run($0, command.version, script: { script }, from: start) }) != nil else { return nil }
+        guard
+            let end = command.withArguments({ run($0, command.version, script: { script }, from: start) })
+                ?? runLong(command, from: start)
+        else { return nil }
         if share.isUsedUp, !hasLeftSlot, !hasYielded { view?.noteOverrun() }
-        guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp else {
+        guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp, end.fault?.limit == nil else {
             draft.undo(to: start)
             reply = ProcedureReply()
             return nil
@@ -29,5 +32,13 @@ extension ProcedureRun {
         return CommandResult(
             reply: context.reply.output.bytes.withUnsafeBytes { $0 }, withMessages: withMessages,
             lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)))
+    }
+
+    /// Only a bundle has commands with more than `CommandView.argumentCountMax` arguments.
+    @inline(never)
+    private func runLong(_ command: CommandView, from start: Draft.Mark) -> (isQuick: Bool, fault: RedisFault?)? {
+        command.resp.withLongCommand(at: 0, bulkBytesMax: Limits.largeValueBytes) { arguments, _ in
+            run(arguments, command.version, script: { command.script?.takeUnretainedValue() }, from: start)
+        }
     }
 }

@@ -274,7 +274,7 @@ final class ProcedureRun {
 }
 
 extension RedisFault {
-    fileprivate var limit: OperationFault? {
+    var limit: OperationFault? {
         [.procedureTooLarge, .procedureTooSlow, .batchTooLarge].first { RedisFault($0) == self }
     }
 }

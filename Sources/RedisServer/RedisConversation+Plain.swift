@@ -19,6 +19,7 @@ extension RedisConversation {
         guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
         else { return false }
         if session.isInOneLog, startsBurstOfWrites { return false }
+        if isStrict { ahead.keepToFirstSlot() }
         var counts = PlainCounts()
         // The sequence of the latest read whose answer awaits confirmation.
         var found: UInt64?

@@ -22,6 +22,7 @@ extension RedisConversation {
         return withUnsafeTemporaryAllocation(of: RequestView.self, capacity: LookAhead.countMax) { requests in
             withUnsafeTemporaryAllocation(of: Found.self, capacity: LookAhead.countMax) { found in
                 var (count, size): (Int, Int) = (0, 0)
+                let keepsToSlot: Bool = !session.isInOneLog && isStrict
                 func isSeries() -> Bool {
                     areBetterAsSeries(
                         UnsafeBufferPointer(rebasing: requests[..<count]), size: size, isOnStrings: found[0].isOnStrings)
@@ -30,7 +31,10 @@ extension RedisConversation {
                     guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
                         return false
                     }
-                    if info.handsOver, !session.isInOneLog, !isInOrder(request, behind: requests[..<count]) { return false }
+                    if info.handsOver, !session.isInOneLog, !perKeyOrder.isInOrder(request, behind: requests[..<count]) {
+                        return false
+                    }
+                    if keepsToSlot, count > 0, request.slot != order.openSlot || !info.keepsToItsSlot { return false }
                     requests.initializeElement(at: count, to: request)
                     found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
                     (count, size) = (count + 1, size + resp.count)

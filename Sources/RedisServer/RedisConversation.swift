@@ -8,8 +8,8 @@ import TorcRedis
 
 /// A client that speaks the Redis protocol.
 ///
-/// Commands on keys are pipelined. The coordinator keeps their order within a shard, and `RedisConversation+CrossSlot` keeps it
-/// across shards where that matters. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
+/// Commands on keys are pipelined. The coordinator keeps their order within a shard, and `StrictOrder` keeps it
+/// across shards. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
 /// earlier commands are answered, and blocks all later ones until it ends.
 final class RedisConversation: Conversation {
     enum Open {
@@ -26,6 +26,8 @@ final class RedisConversation: Conversation {
         case part(OpenSplit, Int32)
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
         case series(CommandSeries)
+        /// The bundle of `StrictOrder`.
+        case bundle
         /// A request of the job, with its continuation.
         indirect case question((Outcome) -> Void)
     }
@@ -62,8 +64,6 @@ final class RedisConversation: Conversation {
     var ownEarlyWrites: EarlyWrites.Record?
     /// The sequence after that of the latest write that was sent.
     var writesEnd: UInt64 = 0
-    /// No open write before this sequence is for another slot than this.
-    var checkedWrites: (end: UInt64, slot: Slot)?
     /// The versions that the client has seen, or nil if it reads from leaders.
     var seen: SeenVersions?
     /// True if the client has read from a local copy. No version is recorded for that, since a local copy never goes back.
@@ -76,6 +76,8 @@ final class RedisConversation: Conversation {
     /// Nil unless CLIENT TRACKING is on.
     var tracker: Tracker?
     private(set) lazy var timer: CommandTimer = CommandTimer(of: self)
+    private(set) lazy var order: StrictOrder = StrictOrder(of: self)
+    private(set) lazy var perKeyOrder: PerKeyOrder = PerKeyOrder(of: self)
     private(set) lazy var retries: RetryGuard = RetryGuard(of: self)
     /// The client's address, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
@@ -107,6 +109,12 @@ final class RedisConversation: Conversation {
         if seen != nil { followSession() }
     }
 
+    /// True if `order` decides when a command is taken up. Reads from copies keep no order in any ring.
+    @inline(__always)
+    var isStrict: Bool {
+        session.layout == .sharded && (session.pipelineOrder ?? redis.pipelineOrder) == .strict && !session.readsCopies
+    }
+
     var speaks: ProtocolKind { .resp }
     var openRequests: Int { answers.count }
     var answerBytes: Int { answers.bytes &+ pieceBytes }
@@ -134,6 +142,7 @@ final class RedisConversation: Conversation {
     func endInput() {}
 
     func dropInput(_ reason: String) {
+        if job is StrictOrder { return order.dropInputAfterBundle(reason) }
         reader.removeAll()
         ahead.removeAll()
         say { $0.error("ERR \(reason)") }
@@ -167,6 +176,7 @@ final class RedisConversation: Conversation {
             schedule(ClosureJob { $0.end {} })
             return .blocked
         }
+        if isStrict, let step = order.takeNext() { return step }
         if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax) || queueCommands() {
             return reader.pendingBytes == 0 ? .takenAll : .taken
         }
@@ -244,6 +254,9 @@ final class RedisConversation: Conversation {
         case .series(let series):
             note(outcome, of: series.procedure, series.slot, servedBy: server)
             complete(sequence, of: series, with: outcome)
+        case .bundle:
+            answers.answer(sequence) { _, _ in }
+            order.onOutcome(outcome, servedBy: server)
         case .question(let handle):
             answers.answer(sequence) { _, _ in }
             handle(outcome)

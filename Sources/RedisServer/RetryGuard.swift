@@ -54,7 +54,7 @@ final class RetryGuard {
         case .get, .plainGet, .plainSet: break
         case .command: _ = conversation.takePieces(of: sequence)
         case .procedure(let prepared, _, isMuted: false): prepared.note(outcome)
-        case .procedure, .series, .part, .muted, .question: return false
+        case .procedure, .series, .part, .muted, .bundle, .question: return false
         }
         refuse(sequence, retryable: fault)
         return true

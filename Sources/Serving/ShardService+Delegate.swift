@@ -37,6 +37,7 @@ extension ShardService: ReplicationDelegate {
         for command in longCommands.commands(in: replica) { longCommands.requeue(command, replica) }
         readPath.handBackReads(of: replica)
         lockTable.clear(replica)
+        votes.onStepDown(from: replica)
     }
 
     /// The next leader would have to run a long command from the start.
@@ -51,7 +52,8 @@ extension ShardService: ReplicationDelegate {
         guard keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing) else {
             return false
         }
-        if lockTable.lockedSlots(of: replica).isEmpty, replica.tally.spaces.locks == 0 { return true }
+        let hasVotes: Bool = votes.hasPrepared(in: replica) && !replicator.has(.reshapePastVotes)
+        if lockTable.lockedSlots(of: replica).isEmpty, replica.tally.spaces.locks == 0, !hasVotes { return true }
         if longCommands.commands(in: replica).isEmpty { lockDrain.request(for: replica) }
         return false
     }
@@ -109,6 +111,7 @@ extension ShardService: ReplicationDelegate {
         responder.onSessionClosed(with: node)
         blockedClients.forgetWaiters(of: node)
         reservations.endAll(of: node)
+        votes.onSessionClosed(with: node)
     }
 
     package func onMessage(_ message: PeerMessage, from node: NodeID) {

@@ -12,6 +12,7 @@ extension ShardService {
         if memory.hasMemoryLimits { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()
         reservations.onTick()
+        votes.onTick()
         lockDrain.onTick()
         lockTable.onTick(replica: replicator.replica)
         backupCuts.onTick()
@@ -30,7 +31,7 @@ extension ShardService {
     /// True if nothing needs a tick within `span`.
     package func isIdle(for span: Duration) -> Bool {
         replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
-            && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
+            && votes.isEmpty && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
     }
 
     /// When a turn is needed even if nothing happens.

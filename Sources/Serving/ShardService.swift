@@ -45,6 +45,8 @@ package final class ShardService {
     package let slotLocks: SlotLocks
     package let reservations: Reservations
     let participant: Participant
+    let voter: Voter
+    package let votes: VoteTable
     let backupCuts: BackupCuts
     package let expirer: Expirer
     let collector: GarbageCollector
@@ -78,6 +80,8 @@ package final class ShardService {
         slotLocks = SlotLocks(replicator)
         reservations = Reservations(replicator)
         participant = Participant(replicator)
+        voter = Voter(replicator)
+        votes = VoteTable(replicator)
         backupCuts = BackupCuts(replicator)
         expirer = Expirer(replicator)
         collector = GarbageCollector(replicator)
@@ -95,7 +99,7 @@ package final class ShardService {
             admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
             provisional, writePath, writeSets, sharedWrites, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
-            participant, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
+            participant, voter, votes, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
         ]
         for part in parts { part.attach(to: self) }
         replicator.delegate = self
@@ -110,6 +114,9 @@ package final class ShardService {
             || layout == .auto
                 && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).spansRing } == true
     }
+
+    /// A transaction that locks keys here now comes after every `Cut` up to this number.
+    package var latestCut: UInt64 { backupCuts.latestCut }
 
     /// What STATUS shows of this node.
     package func status() -> NodeStatus {

@@ -12,7 +12,7 @@ import TorcModel
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
-    static let format = 16
+    static let format = 17
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
     /// Format 11 in a ring with wide shards, whose configurations and log entries name slots: the first that has the line

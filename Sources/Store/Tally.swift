@@ -42,7 +42,7 @@ package struct Tally: Equatable, Sendable {
             switch space {
             case .scripts, .staged, .cutMark: break
             case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
-            case .decisions, .intents: decisions &+= UInt16(truncatingIfNeeded: sign)
+            case .decisions, .intents, .votes: decisions &+= UInt16(truncatingIfNeeded: sign)
             case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)
             case .pages: pages &+= UInt32(truncatingIfNeeded: sign)
             case .garbage: garbage &+= UInt32(truncatingIfNeeded: sign)

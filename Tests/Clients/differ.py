@@ -1,5 +1,6 @@
 """Sends a case to two servers, compares reply by reply, and makes what differs small."""
 import itertools
+import os
 import random
 import re
 import time
@@ -11,6 +12,8 @@ from steps import Command, Pause, Raw, Scan, shown
 
 # Each run of a case has keys of its own on all servers, so that nothing needs to be removed.
 TAGS = itertools.count(1)
+# In such a ring, a script that uses undeclared keys does not keep its place in a pipeline.
+HAS_ORDER_PER_KEY = os.environ.get('TORC_SHARDING') == 'always'
 
 
 @dataclass
@@ -86,7 +89,7 @@ class Differ:
                 if case.whole: side.link(0).ask(b'FLUSHALL')
                 if case.theme == 'loaded':
                     for link in (0, 1): side.link(link).ask(b'SCRIPT', b'FLUSH')
-            for begin, segment in segments(steps, case.sends_scripts_alone):
+            for begin, segment in segments(steps, case.sends_scripts_alone and HAS_ORDER_PER_KEY):
                 for offset, replies in enumerate(zip(*self.play(sides, segment, tag, cut))):
                     yield from self.judge(begin + offset, segment[offset], *replies, tag, queued)
         finally:

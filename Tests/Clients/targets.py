@@ -37,8 +37,8 @@ def ring():
 
 @functools.cache
 def sharded_ring():
-    """Four nodes, so that database 0 is spread over several shards."""
-    return Ring(settings.binaries, 4)
+    """Five nodes, so that database 0 is spread over several shards."""
+    return Ring(settings.binaries, 5)
 
 
 def sharded_addresses(): return [node.address for node in sharded_ring().nodes] if is_torc() else addresses()

@@ -16,6 +16,8 @@ class Differential(unittest.TestCase):
 
     def test_so_have_those_of_a_node_that_is_alone(self): self.compare([targets.lone_address()], settings.amount(200, 5_000))
 
+    def test_so_have_those_of_five_nodes(self): self.compare(targets.sharded_addresses(), settings.amount(200, 5_000))
+
     def compare(self, addresses, count):
         differ = Differ(targets.oracles(), addresses, lambda text: print(text, flush=True))
         end = time.monotonic() + settings.amount(60, 1200)

@@ -35,6 +35,7 @@ final class TestSink: RequestTaker, NodeDesk {
     /// What was said to be asked for soon.
     private(set) var expected: [[UInt8]] = []
 
+    func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {}
     func giveBack(_ procedure: Procedure, in slot: Slot) {}
     func endWaiting(_ token: UInt64) {}
     func hasBlocked(_ token: UInt64) -> Bool { false }

@@ -107,7 +107,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         }
         try change(path, [])
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [16, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
         database.close()
     }
 
@@ -124,7 +124,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), large)
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [16, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
         database.close()
         try change(path, [.put(.meta, key: StorageKey.format, value: [4, 0, 0, 0])])
         try FileManager.default.removeItem(atPath: "\(path)/log")
@@ -177,7 +177,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), entry(1))
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [16, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
         database.close()
     }
 

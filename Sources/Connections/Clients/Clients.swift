@@ -185,6 +185,12 @@ package final class Clients {
             operation, key: key, slot: slot, consistency: consistency, token: token, request: name.map(ClientRequest.init))
     }
 
+    package func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {
+        guard let requests else { return complete(token, with: .unavailable("this node stops"), servedBy: node) }
+        willHandOver()
+        requests.submit(bundle, mayShare: mayShare, token: token)
+    }
+
     /// Runs a Redis command for a JSON or HTTP client. The token may be completed before this returns.
     /// - Parameter rights: the caller's ACL, or nil if unrestricted.
     package func submit(

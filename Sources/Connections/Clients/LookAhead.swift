@@ -38,6 +38,12 @@ package struct LookAhead {
         return true
     }
 
+    /// Forgets the waiting commands from the first one on that is for another slot. They are parsed again later.
+    package mutating func keepToFirstSlot() {
+        guard let slot = waiting.first?.slot, let other = waiting.firstIndex(where: { $0.slot != slot }) else { return }
+        items.removeSubrange(other...)
+    }
+
     /// The last consumed command of the current batch.
     package var lastTaken: Item? { next > 0 ? items[next - 1] : nil }
 

@@ -172,6 +172,12 @@ final class RequestSampler: RequestTaker {
         taker?.submit(operation, key: key, slot: slot, consistency: consistency, token: token, request: request)
     }
 
+    func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {
+        begin()
+        note(token, bundle.isWrite ? .write : .read)
+        taker?.submit(bundle, mayShare: mayShare, token: token)
+    }
+
     /// Blocking commands are expected to be slow, and are not sampled.
     private static func mayWait(_ operation: Operation) -> Bool {
         guard case .procedure(let procedure) = operation else { return false }

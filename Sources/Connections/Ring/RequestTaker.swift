@@ -11,6 +11,7 @@ package protocol RequestTaker: AnyObject {
         -> Int
     func submit(
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?)
+    func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64)
     func giveBack(_ procedure: Procedure, in slot: Slot)
     func endWaiting(_ token: UInt64)
     func hasBlocked(_ token: UInt64) -> Bool

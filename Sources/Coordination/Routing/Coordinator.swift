@@ -42,6 +42,8 @@ package final class Coordinator: LocalCoordinator {
     let continuations: Continuations
     package let crossSlot: CrossSlotTransactions
     let lockRecovery: LockRecovery
+    let bundles: BundleScheduler
+    let voteRecovery: VoteRecovery
     /// The request timeout, in microseconds.
     private let patience: UInt64
     /// The unsent requests of each shard, which later ones must not overtake.
@@ -70,7 +72,9 @@ package final class Coordinator: LocalCoordinator {
         continuations = Continuations(service)
         crossSlot = CrossSlotTransactions(service)
         lockRecovery = LockRecovery(service)
-        for part in [continuations, crossSlot, lockRecovery] { part.attach(to: self) }
+        bundles = BundleScheduler(service)
+        voteRecovery = VoteRecovery(service)
+        for part in [continuations, crossSlot, lockRecovery, bundles, voteRecovery] { part.attach(to: self) }
         service.responder.coordinator = self
     }
 
@@ -352,6 +356,7 @@ package final class Coordinator: LocalCoordinator {
         if !outcomes.isEmpty { tellOutcomes() }
         if continuations.isAnyDue { continuations.sendDue() }
         if crossSlot.isAnyComputing { crossSlot.pollThreads() }
+        if bundles.dueAt != nil { bundles.startDue() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         if !serial.isEmpty { resend(serial.takeDue(isInFlight: inFlight.contains)) }
@@ -433,6 +438,7 @@ package final class Coordinator: LocalCoordinator {
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
         continuations.isAnyDue || ownWrites != nil || serial.isAnyDue(isInFlight: inFlight.contains)
-            ? replicator.now : service.nextTurnAt.orEarlier(crossSlot.pollAt).map { max(replicator.now, $0) }
+            ? replicator.now
+            : service.nextTurnAt.orEarlier(crossSlot.pollAt).orEarlier(bundles.dueAt).map { max(replicator.now, $0) }
     }
 }

@@ -22,6 +22,16 @@ extension Coordinator {
         return service.isOneShard || isNamed && operation.isWrite && !replicator.has(.retryPastTheAnchor)
     }
 
+    /// Carries out the commands as one transaction. The outcome is `refused(.otherSlot)` if nothing was done, because they have to be sent
+    /// one by one.
+    /// - Parameter mayShare: false if that outcome is likely.
+    package func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {
+        runOwnWrites()
+        let complete: (Outcome) -> Void = { [unowned self] in replies.complete(token, with: $0, servedBy: replicator.me.node) }
+        guard hasRoom, isolation == nil else { return complete(.refused(.otherSlot)) }
+        bundles.submit(bundle, token: token, mayShare: mayShare, onOutcome: complete)
+    }
+
     /// Calls `submit` if its writes to these slots will be appended in one batch and commit together, as they do at a lone node.
     /// - Returns: whether it was called.
     package func submitTogether(in slots: some Sequence<Slot>, _ submit: () -> Void) -> Bool {

@@ -35,9 +35,11 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private var queues: [Slot: CrossSlotDriver] = [:]
     private var number: UInt64 = 0
 
-    var isIdle: Bool { drivers.isEmpty && relocations.isEmpty }
+    var isIdle: Bool { drivers.isEmpty && relocations.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle }
     var isAnyComputing: Bool { pollAt != nil }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
+    /// A run that waits keeps its thread, perhaps for a lock whose holder needs one too. So some threads never wait.
+    var hasThreadToWait: Bool { drivers.count { $0.thread != nil } < Self.threadsMax * 3 / 4 }
 
     /// SCRIPT KILL.
     /// - Returns: how many scripts were ended.
@@ -53,16 +55,36 @@ package final class CrossSlotTransactions: CoordinatorPart {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
         }
         guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
-        guard let driver = queues[slot], request.mayShare else { return begin(together: [request]) }
+        guard let bundle = bundle(of: request) else { return beginFetching(request) }
+        coordinator.bundles.submit(bundle, token: token) { [unowned self] outcome in
+            if outcome == .refused(.otherSlot) { beginFetching(request) } else { conclude(request, with: outcome) }
+        }
+    }
+
+    /// Nil unless the request's commands can run at their leaders. A client's id and the level `all` need a home that decides.
+    private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
+        guard case .procedure(let procedure) = request.operation, service.layout == .auto, request.name == nil,
+            request.consistency != .all, let bundle = service.executor.runner?.bundle(of: procedure)
+        else { return nil }
+        // A script whose keys share a slot is here because it has reached beyond that.
+        return bundle.spansSlots && bundle.slots[0] == request.slot ? bundle : nil
+    }
+
+    private func beginFetching(_ request: CrossSlotRequest) {
+        guard let driver = queues[request.slot], request.mayShare else { return begin(together: [request]) }
         driver.addFollower(request)
+    }
+
+    /// Names a transaction, or one attempt of a parallel commit. The numbers rise.
+    func nextID() -> RequestID {
+        number += 1
+        return RequestID(origin: coordinator.origin, number: number)
     }
 
     /// Starts a driver for every `groupMax` requests.
     func begin(together requests: [CrossSlotRequest]) {
         for start in stride(from: 0, to: requests.count, by: Self.groupMax) {
-            number += 1
-            let id: TransactionID = TransactionID(
-                startedAt: replicator.wallTime, request: RequestID(origin: coordinator.origin, number: number))
+            let id: TransactionID = TransactionID(startedAt: replicator.wallTime, request: nextID())
             let driver: CrossSlotDriver = CrossSlotDriver(Array(requests[start...].prefix(Self.groupMax)), id, at: coordinator)
             drivers.append(driver)
             driver.beginAttempt()
@@ -115,6 +137,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
         relocations.removeAll(where: \.isOver)
         for driver in relocations { driver.onTick() }
         coordinator.lockRecovery.onTick()
+        coordinator.bundles.onTick()
+        coordinator.voteRecovery.onTick()
         drivers.removeAll(where: \.isOver)
         for driver in drivers { driver.onTick() }
     }

@@ -18,6 +18,7 @@ extension CrossSlotStep: WireFormat {
             writer.write(effects)
             writer.write(others)
             writer.write(reply)
+        case .bundle(let step): writer.write(kind: 9, step)
         }
     }
 
@@ -37,6 +38,7 @@ extension CrossSlotStep: WireFormat {
             var fetch: SlotFetch = try reader.read()
             (fetch.isShared, fetch.locksSlot) = (kind == 7, kind == 8)
             self = .fetch(fetch)
+        case 9: self = .bundle(try reader.read())
         default: throw .invalid("step of a transaction")
         }
     }

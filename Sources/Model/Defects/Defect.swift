@@ -176,6 +176,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case shareKeyLocks = "share-key-locks"
     case forgetIntents = "forget-intents"
     case prepareAcrossCuts = "prepare-across-cuts"
+    // Parallel commit
+    case prepareWhenRevoked = "prepare-when-revoked"
+    case prepareInAnyEpoch = "prepare-in-any-epoch"
+    case forgetVotesAtCommit = "forget-votes-at-commit"
+    case forgetVotedLocks = "forget-voted-locks"
+    case reshapePastVotes = "reshape-past-votes"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

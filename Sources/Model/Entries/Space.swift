@@ -34,6 +34,8 @@ package enum Space: UInt8, Sendable {
     case cutMark = 12
     /// The prepared transactions that lock only their keys (`SlotLock.ID.nameOfIntent`).
     case intents = 13
+    /// The `Vote`s of parallel commits.
+    case votes = 14
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -104,7 +106,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents: false
+        case .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes: false
         }
     }
 }

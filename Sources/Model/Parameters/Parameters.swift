@@ -35,6 +35,8 @@ package struct Parameters: Equatable, Sendable {
         resolve()
     }
 
+    package var pipelineOrder: PipelineOrder { PipelineOrder(number: value(of: .pipelineOrder)) }
+
     package subscript(database: Database) -> OfDatabase { databases[Int(database.number)] }
 
     /// The assigned value, or nil if there is none.

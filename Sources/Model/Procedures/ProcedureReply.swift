@@ -62,6 +62,9 @@ package struct ProcedureReply {
     /// - Parameter reply: in RESP.
     package mutating func append(reply: UnsafeRawBufferPointer) { append(.reply, reply) }
 
+    /// - Parameter pieces: the bytes of another reply.
+    package mutating func append(pieces: [UInt8]) { bytes += pieces }
+
     package mutating func append(publication command: RESPCommand) { append(.publication, command) }
 
     /// What a script was not allowed to do, for the log of its coordinator. These come last.

@@ -59,6 +59,19 @@ package struct RESPScanner {
         return count
     }
 
+    /// `*` and a count of at most six digits, with their line's end.
+    mutating func longCount() -> Int? {
+        guard position < bytes.count, bytes[position] == UInt8(ascii: "*") else { return nil }
+        var (index, count): (Int, Int) = (position + 1, 0)
+        while index < min(position + 7, bytes.count), case let digit = bytes[index] &- UInt8(ascii: "0"), digit <= 9 {
+            (index, count) = (index + 1, 10 * count + Int(digit))
+            if count == 0 { return nil }
+        }
+        guard count > 0, bytes.count - index >= 2, endsLine(at: index) else { return nil }
+        position = index + 2
+        return count
+    }
+
     /// A whole command.
     /// - Returns: of how many words it has written the places.
     package mutating func command(into words: UnsafeMutableBufferPointer<Range<Int32>>, bulkMax: Int) -> Int? {
@@ -97,6 +110,22 @@ extension UnsafeRawBufferPointer {
             return body(
                 UnsafeBufferPointer(rebasing: arguments[..<count]),
                 UnsafeRawBufferPointer(rebasing: self[start..<scanner.position]))
+        }
+    }
+
+    /// The same for a command with any number of arguments, which may not fit on the stack.
+    package func withLongCommand<Result>(
+        at start: Int, bulkBytesMax: Int, _ body: (UnsafeBufferPointer<UnsafeRawBufferPointer>, UnsafeRawBufferPointer) -> Result
+    ) -> Result? {
+        var scanner: RESPScanner = RESPScanner(bytes: self, position: start)
+        // An argument takes at least six bytes.
+        guard let count = scanner.longCount(), count <= (self.count - scanner.position) / 6 else { return nil }
+        return withUnsafeTemporaryAllocation(of: UnsafeRawBufferPointer.self, capacity: count) { arguments in
+            for index in 0..<count {
+                guard let range = scanner.bulk(max: bulkBytesMax) else { return nil }
+                arguments.initializeElement(at: index, to: UnsafeRawBufferPointer(rebasing: self[range]))
+            }
+            return body(UnsafeBufferPointer(arguments), UnsafeRawBufferPointer(rebasing: self[start..<scanner.position]))
         }
     }
 }

@@ -13,4 +13,16 @@ extension RESPReader {
         guard let start = nextStart.map({ $0 + offset }) else { return false }
         return withBytes { $0.withCommand(at: start, bulkBytesMax: min(bulkBytesMax, Self.largeBytesMin - 1), take) ?? false }
     }
+
+    /// The same for a command with any number of arguments.
+    package func showArguments(
+        behind offset: Int, _ take: (UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool
+    ) -> Bool {
+        guard let start = nextStart.map({ $0 + offset }) else { return false }
+        return withBytes {
+            $0.withLongCommand(at: start, bulkBytesMax: min(bulkBytesMax, Self.largeBytesMin - 1)) { arguments, resp in
+                resp.count <= commandBytesMax && take(arguments, resp)
+            } ?? false
+        }
+    }
 }

@@ -62,7 +62,7 @@ package final class RESPReader: PlainCommandReader {
     private static let overLimitMax = 32
 
     let bulkBytesMax: Int
-    private let commandBytesMax: Int
+    let commandBytesMax: Int
     private var input = InputBuffer()
     /// How far the command that is being read has been looked at.
     private var position = 0

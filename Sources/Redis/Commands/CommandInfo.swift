@@ -22,7 +22,7 @@ package final class CommandInfo: Sendable {
     package let kind: Kind
     package let level: FeatureLevel
     /// How its replies are merged if its keys are in several slots. Nil: it is never split.
-    package let merge: SplitCommand.Merge?
+    package let merge: CommandBundle.Merge?
     /// The distance between two of its keys, if keys and their values fill all arguments; otherwise 1.
     package let keyStep: Int
     /// Whether it may name a second database: MOVE, COPY and SWAPDB.
@@ -85,12 +85,15 @@ package final class CommandInfo: Sendable {
     }
 
     private static let collectionCommands: Set<String> = Set(CommandPage.collections.map(\.name))
-    private static let merges: [String: SplitCommand.Merge] = [
+    private static let merges: [String: CommandBundle.Merge] = [
         "mget": .values, "mset": .ok, "del": .sum, "unlink": .sum, "exists": .sum, "touch": .sum,
     ]
 
     /// GET and SET have the first two places in the table.
     package func isBareGetOrSet(argumentCount: Int) -> Bool { place < 2 && argumentCount == 2 + place }
+
+    /// Whether it touches no slot but those of the keys that it names.
+    package var keepsToItsSlot: Bool { isForSeries && kind.isData && !hasHiddenKeys }
 
     /// With half a pair, keys cannot be told from values.
     func checkPairs(of command: RESPCommand) throws(RedisFault) {

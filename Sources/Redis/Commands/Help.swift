@@ -15,7 +15,7 @@ package enum Help {
             "CACHING yes|no", "CONSISTENCY [one|quorum|all]", "GETNAME", "GETREDIR", "ID", "INFO", "KILL <address>",
             "KILL [ID <id>] [ADDR <address>] [LADDR <address>] [TYPE <type>] [USER <name>] [SKIPME yes|no] [MAXAGE <seconds>]",
             "LIST [TYPE <type>] [ID <id> ...]", "NO-EVICT on|off", "NO-TOUCH on|off", "PAUSE <milliseconds> [WRITE|ALL]",
-            "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>",
+            "PIPELINE-ORDER [strict|per-key]", "REPLY on|off|skip", "SETINFO <option> <value>", "SETNAME <name>",
             "TRACKING on|off [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN] [OPTOUT] [NOLOOP]", "TRACKINGINFO",
             "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],

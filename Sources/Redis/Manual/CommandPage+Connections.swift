@@ -61,6 +61,10 @@ extension CommandPage {
                         "pause", -3, "3.0.0", flags: "admin noscript loading stale", takes: "timeout:integer [mode(WRITE|ALL)]",
                         "Has the Redis clients of this node wait."),
                     .init(
+                        "pipeline-order", -2, "", flags: "noscript loading stale",
+                        takes: "[order(strict=STRICT|per-key=PER-KEY)]",
+                        "Which commands of this connection keep their order in a ring of several shards."),
+                    .init(
                         "reply", 3, "3.2.0", flags: "noscript loading stale", takes: "action(ON|OFF|SKIP)",
                         "Whether commands are answered."),
                     .init(

@@ -24,7 +24,7 @@ extension RESPWriter {
 }
 
 extension RedisFault {
-    static let unexpected: RedisFault = RedisFault("ERR the answer of the slot does not fit its question")
+    package static let unexpected: RedisFault = RedisFault("ERR the answer of the slot does not fit its question")
     /// A long string that a command replaced is not kept with its request id.
     static let notKept: RedisFault = RedisFault(
         "UNAVAILABLE the command took effect, but its slot changed hands and the value to answer was not kept")

@@ -4,14 +4,6 @@ import TorcModel
 /// MGET, MSET, DEL and the like, cut into one command for each slot. Each of these is atomic; the whole is not. So one that
 /// writes is sent whole instead, where that is possible.
 package struct SplitCommand: Equatable, Sendable {
-    /// How the replies of the parts make one.
-    package enum Merge: Sendable {
-        /// An array with an element for each key.
-        case values
-        case sum
-        case ok
-    }
-
     package struct Part: Equatable, Sendable {
         package let slot: Slot
         /// The indices of the arguments that are its keys.
@@ -20,7 +12,7 @@ package struct SplitCommand: Equatable, Sendable {
 
     package let command: RESPCommand
     package let info: CommandInfo
-    package let merge: Merge
+    package let merge: CommandBundle.Merge
     package let database: Database
     package private(set) var parts: [Part] = []
     /// Whether a key is over `Limits.formerKeyBytesMax`.

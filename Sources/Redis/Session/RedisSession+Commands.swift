@@ -71,7 +71,7 @@ extension RedisSession {
         version = .two
         name = []
         (isNoEvict, isNoTouch) = (false, false)
-        consistency = .quorum
+        (consistency, pipelineOrder) = (.quorum, nil)
         isReadOnly = false
         tracking = nil
         writer = RESPWriter(.two, output: writer.output)

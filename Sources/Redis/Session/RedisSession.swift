@@ -69,6 +69,8 @@ package struct RedisSession: ~Copyable {
     package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
     package var consistency = Consistency.quorum { didSet { updateTakesPlain() } }
     package internal(set) var isReadOnly = false
+    /// Set by CLIENT PIPELINE-ORDER; nil follows the ring.
+    package var pipelineOrder: PipelineOrder?
     /// Whether its node tells clients where to go, as Redis Cluster does: HELLO says so.
     package var isOfCluster = false
     /// True if any command, transaction or script may be sent as it is, and keeps its place in the pipeline.

@@ -41,6 +41,13 @@ extension RedisNode {
             }
             conversation.session.consistency = level
             writer.ok()
+        case ("pipeline-order", 2): writer.bulk((conversation.session.pipelineOrder ?? pipelineOrder).rawValue)
+        case ("pipeline-order", 3):
+            guard let order = PipelineOrder(rawValue: command.slice(2).text.lowercased()) else {
+                throw RedisFault("ERR the pipeline order must be strict or per-key")
+            }
+            conversation.session.pipelineOrder = order
+            writer.ok()
         default: throw .unknownForm(command.slice(1), of: "CLIENT")
         }
         return .answered

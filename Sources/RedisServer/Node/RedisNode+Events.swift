@@ -16,8 +16,10 @@ extension RedisNode {
         runner.subscriberCount = { [unowned self] in subscriberCount(of: $0, isSharded: $1) }
     }
 
-    package func onSettings(_ parameters: Parameters, asyncDatabases: AsyncDatabases) {
+    package func onSettings(_ parameters: Parameters, in layout: DatabaseLayout, asyncDatabases: AsyncDatabases) {
         onParameters(parameters)
+        // Without wide shards there are no bundles, and each command would wait for the one before it.
+        pipelineOrder = layout.hasWideShards && !redirects ? parameters.pipelineOrder : .perKey
         earlyWrites.databases = asyncDatabases
     }
 

@@ -29,6 +29,8 @@ package final class RedisNode {
             updateTakesPlain()
         }
     }
+    /// The order of connections that have not chosen one.
+    var pipelineOrder: PipelineOrder = .perKey
     var settings: EffectiveSettings = EffectiveSettings()
     /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
     package var answersClusterProbes: Bool = false

@@ -18,7 +18,7 @@ extension RedisConversation {
         }
         if info.isOnStrings, sendBurst(from: command, info, to: slot) { return }
         let series = CommandSeries(command, info, script, in: slot, of: self)
-        if info.handsOver || info.hasHiddenKeys, !session.isInOneLog, sendInOrder(series, info) { return }
+        if info.handsOver || info.hasHiddenKeys, !session.isInOneLog, perKeyOrder.sendInOrder(series, info) { return }
         if !info.isOnStrings, mayGather, mayContinue(in: slot) {
             gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll }
         }

@@ -23,9 +23,9 @@ extension RedisNode {
             var reply = outcome.procedureReply
             while reply?.next(publish: publishUnheard) != nil {}
             _ = giveBack(outcome, of: series)
-        case .command:
+        case .command, .bundle:
             var reply: ProcedureReply? = outcome.procedureReply
-            _ = reply?.next(publish: publishUnheard)
+            while reply?.next(publish: publishUnheard) != nil {}
         default: break
         }
     }
@@ -59,7 +59,7 @@ extension RedisConversation {
         for sequence in (answers.tail - UInt64(answers.count))..<answers.tail {
             guard let open = answers.waiting(sequence) else { continue }
             switch open {
-            case .procedure, .series, .command(_, _, publishes: true):
+            case .procedure, .series, .bundle, .command(_, _, publishes: true):
                 redis.addOrphan(open, token: ClientToken(place: place, sequence: sequence).rawValue)
             default: break
             }

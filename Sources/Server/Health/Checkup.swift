@@ -112,7 +112,22 @@ struct Checkup {
                 "the ring has a log for each slot, so pipelines can run out of order and transactions are slow: "
                     + "run torc RING sharding=auto, or keep it so with -sharding always")
         }
-        return judge(.settings, warnings: warnings, otherwise: "its flags agree with the ring's settings")
+        return judge(.settings, warnings: warnings, otherwise: "its flags agree with the ring's settings" + (orderRemark ?? ""))
+    }
+
+    /// Nil if a connection's commands take effect in the order sent.
+    private var orderRemark: String? {
+        let remedy: String? =
+            if node.options.redisCluster {
+                "as in Redis Cluster"
+            } else if node.ringNode.layout == .sharded {
+                "which torc RING sharding=auto would change"
+            } else if node.ringNode.layout == .auto, node.ringParameters.pipelineOrder == .perKey {
+                "which torc RING pipeline-order=strict would change"
+            } else {
+                nil
+            }
+        return remedy.map { "; pipelines keep their order only per key, \($0)" }
     }
 
     private var security: [Finding] {

@@ -14,7 +14,7 @@ extension TorcNode {
         ringNode.onSettings = { [unowned self] in
             followLayout()
             if ringNode.layout == .auto { rememberAutomaticSharding() }
-            redis.onSettings(ringParameters, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
+            redis.onSettings(ringParameters, in: ringNode.layout, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
             followKeyEvents()
         }
     }

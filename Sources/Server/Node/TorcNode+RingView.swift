@@ -42,7 +42,11 @@ extension TorcNode: RingView {
 
     func askPeers(_ question: CommandQuestion, _ take: @escaping ([NodeID: [ReplyRow]]) -> Void) {
         _ = now
-        ringNode.surveys.askPeers(question, take)
+        guard question.command[0].elementsEqual("info".utf8) else { return ringNode.surveys.askPeers(question, take) }
+        // This node's own keys are counted when the answers have come.
+        ringNode.surveys.askPeers(question) { [service = ringNode.service] answers in
+            service.provisional.afterCommits { take(answers) }
+        }
     }
 
     func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ take: @escaping (Outcome) -> Void) {

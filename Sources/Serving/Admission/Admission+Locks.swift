@@ -51,6 +51,7 @@ extension Admission {
         // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
         case .procedure(let procedure):
             return procedure.isWrite && (lacksSpace(request, replica) || isStuck(replica)) || executor.isTurnLong()
+        case .crossSlot(.bundle(let step)): return step.isWrite && lacksSpace(request, replica)
         case .write, .batch: return lacksSpace(request, replica)
         default: return false
         }

@@ -27,6 +27,7 @@ final class KeyLocks: ServingPart {
     ///   - awaited: what an earlier run of its procedure has found locked.
     ///   - since: when it began to wait.
     func blocks(_ request: ForwardedRequest, awaited: Claim?, since: Instant, _ replica: Replica) -> Bool {
+        if case .crossSlot(.bundle(let step)) = request.operation { return blocks(step, awaited: awaited, replica) }
         if case .crossSlot(let step) = request.operation { return blocks(step, in: request.slot, replica) }
         guard lockTable.mayBlock(request.slot, replica), !has(.servePastKeyLocks),
             let claim = awaited ?? claim(of: request, replica)
@@ -38,7 +39,8 @@ final class KeyLocks: ServingPart {
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
         guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
         // The requests that have waited for a lock get it first.
-        if fetch.ticket == nil, slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch, in: slot) {
+        if fetch.ticket == nil, slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch.owner, in: slot)
+        {
             return true
         }
         // A transaction that has lost its reservation is told so at once.
@@ -47,11 +49,38 @@ final class KeyLocks: ServingPart {
         return !endAll(holders(against: fetch, in: slot, replica), if: { fetch.owner < $0.owner }, replica)
     }
 
+    /// A part shows its keys only by running. One that is being prepared waits only for the end of the turn, or for a cut.
+    private func blocks(_ step: BundleStep, awaited: Claim?, _ replica: Replica) -> Bool {
+        switch step {
+        case .run(let part, let isShared):
+            slotLocks.isAnyFreed || executor.isTurnLong() || lockDrain.isUnderWay(in: replica)
+                || !isShared && admission.isStuck(replica)
+                || awaited.map { !wound(holdersOf: $0, for: part.owner, replica) } == true
+        case .prepare(let part, let participants, let cut):
+            !part.commands.isEmpty && (slotLocks.isAnyFreed || executor.isTurnLong())
+                || participants.count > 1 && backupCuts.holdsBack(cut: cut, replica)
+        case .validate, .release, .commit, .abort, .forget, .inquire: false
+        }
+    }
+
+    /// Whether a part that has run may lock its keys now. If so, the younger reservations in its way have been ended.
+    func makeWay(for owner: TransactionID, in slots: [Slot], against conflict: Claim?, _ replica: Replica) -> Bool {
+        let (queue, reservations): (WaitQueue, Reservations) = (admission.queue, reservations)
+        let yields: Bool = slots.contains {
+            reservations.mustPause(in: $0) || queue.hasClaim(on: $0) && yieldsToClaim(owner, in: $0)
+        }
+        return !yields && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
+    }
+
+    private func wound(holdersOf claim: Claim, for owner: TransactionID, _ replica: Replica) -> Bool {
+        endAll(holders(against: claim, replica), if: { owner < $0.owner }, replica)
+    }
+
     /// A request that needs the whole slot would starve if new transactions kept locking its keys. An older transaction than the
     /// present holders does not yield, since they may be waiting for it.
-    private func yieldsToClaim(_ fetch: SlotFetch, in slot: Slot) -> Bool {
+    private func yieldsToClaim(_ owner: TransactionID, in slot: Slot) -> Bool {
         admission.queue.hasClaim(on: slot)
-            && lockTable.reservations(in: slot).allSatisfy { $0.isPrepared || $0.owner < fetch.owner }
+            && lockTable.reservations(in: slot).allSatisfy { $0.isPrepared || $0.owner < owner }
     }
 
     /// The reservations that a waiting request waits for.

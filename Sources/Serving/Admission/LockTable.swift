@@ -95,13 +95,17 @@ package final class LockTable {
     }
 
     func add(_ reservation: Reservation, _ replica: Replica) {
-        update(reservation.slot, replica) { $0.reservations.append(reservation) }
-        if replica.isWide { held.insert(reservation.slot) } else { replica.unsettle() }
+        reservation.forEachSlot { slot in
+            update(slot, replica) { if $0.reservations.last !== reservation { $0.reservations.append(reservation) } }
+            if replica.isWide { held.insert(slot) } else { replica.unsettle() }
+        }
     }
 
     func remove(_ reservation: Reservation, _ replica: Replica) {
-        update(reservation.slot, replica) { $0.reservations.removeAll { $0 === reservation } }
-        if replica.isWide { releaseIfFree(reservation.slot, replica) } else { replica.unsettle() }
+        reservation.forEachSlot { slot in
+            update(slot, replica) { $0.reservations.removeAll { $0 === reservation } }
+            if replica.isWide { releaseIfFree(slot, replica) } else { replica.unsettle() }
+        }
     }
 
     func noteLock(_ version: Version, at slot: Slot, _ replica: Replica) {

@@ -92,6 +92,7 @@ package final class Parking: ServingPart {
         let isStep: Bool =
             switch item.request.operation {
             case .relocation: true
+            case .crossSlot(.bundle(.prepare(let part, _, _))): part.commands.isEmpty
             case .crossSlot(let step): step.isWrite
             default: false
             }

@@ -118,12 +118,14 @@ final class BackupCuts: ServingPart {
     /// after `markPatience`, it raises the mark anyway and forbids a snapshot.
     func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
         switch step {
-        case .prepare(_, _, let effects), .decide(_, let effects, _, _):
-            effects.cut > 0 && effects.cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
-                && cuts.isAnyOpen
-                && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
-        case .fetch, .renew, .validate, .release: false
+        case .prepare(_, _, let effects), .decide(_, let effects, _, _): holdsBack(cut: effects.cut, replica)
+        case .fetch, .renew, .validate, .release, .bundle: false
         }
+    }
+
+    func holdsBack(cut: UInt64, _ replica: Replica) -> Bool {
+        cuts.isAnyOpen && cut > 0 && cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
+            && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
     }
 
     /// Whether a transaction that lies before `cut` comes too late for a wide shard, and has to start again.

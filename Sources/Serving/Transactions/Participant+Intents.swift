@@ -16,7 +16,7 @@ extension Participant {
                 : isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .prepareUnreserved)
         case .decide(let ticket, let effects, _, _):
             !effects.isStaged && (isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .decideUnreserved))
-        case .fetch, .renew, .validate, .release: false
+        case .fetch, .renew, .validate, .release, .bundle: false
         }
     }
 
@@ -48,7 +48,7 @@ extension Participant {
             guard decide(effects, under: SlotLock.ID(slot: slot, version: ticket), others, replica, draft) else { break }
             answer = .written(reply.map { .reply($0) } ?? .none)
             if let request, let reply { executor.keepIfLong(reply, to: request) }
-        case .fetch, .renew, .validate, .release: break
+        case .fetch, .renew, .validate, .release, .bundle: break
         }
         writeSets.finish(of: replica)
         return Computation(change: draft.change, answer: answer)

@@ -30,6 +30,7 @@ final class Participant: ServingPart {
                 return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
             }
         case .validate: if !has(.skipReadValidation) { outcome = .refused(.interrupted) }
+        case .bundle(let step): return service.voter.serve(step, request, from: origin, replica, isAttempt: isAttempt)
         case .prepare, .decide: outcome = .refused(.interrupted)
         }
         responder.respond(.outcome(outcome), to: request.number, at: origin)

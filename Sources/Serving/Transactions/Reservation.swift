@@ -1,8 +1,8 @@
 import TorcBase
 import TorcModel
 
-/// What one cross-slot transaction holds in one slot: some keys in a wide shard, and otherwise the whole slot. It is in memory only,
-/// and costs no write.
+/// What one cross-slot transaction holds in one slot: some keys in a wide shard, and otherwise the whole slot. A part of a parallel
+/// commit has one reservation for all its slots. It is in memory only, and costs no write.
 ///
 ///     reserved ── prepare ──▶ prepared, under a `SlotLock` ── commit or abort ──▶ (gone)
 ///        └── validate, release, decide; an older transaction, silence, a new leader ──▶ (gone)
@@ -10,6 +10,8 @@ import TorcModel
 /// Invariant: a ticket that is lost never returns. So a step that finds its ticket knows that nothing has changed of what was fetched.
 final class Reservation {
     let slot: Slot
+    /// Nil unless it belongs to a parallel commit. They may repeat.
+    let otherSlots: [Slot]?
     let ticket: Version
     let owner: TransactionID
     let coordinator: NodeID
@@ -19,23 +21,34 @@ final class Reservation {
     private(set) var isBrief: Bool = false
     /// True if others may read its keys.
     private(set) var isShared: Bool = false
-    /// Nil stands for all keys of the slot.
-    private var keys: Set<[UInt8]>? = []
+    /// Their hashes: keys that collide only wait for each other needlessly. Nil stands for all keys of the slot.
+    private var keys: Set<UInt64>? = []
     /// Published when the lock is committed. They are lost if the leader changes.
     private(set) var events: [NameEvent] = []
 
-    init(_ ticket: Version, in slot: Slot, for owner: TransactionID, at coordinator: NodeID, now: Instant) {
+    init(
+        _ ticket: Version, in slot: Slot, and otherSlots: [Slot]? = nil, for owner: TransactionID, at coordinator: NodeID,
+        now: Instant
+    ) {
+        self.otherSlots = otherSlots
         (self.ticket, self.slot, self.owner, self.coordinator, since, heardAt) = (ticket, slot, owner, coordinator, now, now)
     }
 
-    func holds(_ name: [UInt8]) -> Bool { keys?.contains(name) ?? true }
+    func forEachSlot(_ body: (Slot) -> Void) {
+        body(slot)
+        otherSlots?.forEach(body)
+    }
+
+    func holds(_ name: [UInt8]) -> Bool { keys?.contains(XXH3.hash(name)) ?? true }
     var holdsAnyKey: Bool { keys?.isEmpty != true }
 
     /// - Parameter names: nil for all keys of the slot.
     func lock(_ names: [[UInt8]]?, isShared: Bool) {
-        if let names { keys?.formUnion(names) } else { keys = nil }
+        if let names { keys?.formUnion(names.lazy.map { XXH3.hash($0) }) } else { keys = nil }
         self.isShared = isShared
     }
+
+    func lock(hashes: [UInt64], isShared: Bool) { (keys, self.isShared) = (Set(hashes), isShared) }
 
     func renew(at now: Instant) { heardAt = now }
     func onFetch(isBrief: Bool, at now: Instant) { (self.isBrief, heardAt) = (isBrief, now) }

@@ -55,6 +55,20 @@ package final class Reservations: ServingPart {
         return add(Reservation(issueTicket(in: replica), in: slot, for: owner, at: coordinator, now: now), replica)
     }
 
+    /// Locks the keys of a part of a parallel commit.
+    /// - Precondition: no other reservation conflicts with them.
+    func reserve(_ intent: Vote.Intent, in anchor: Slot, for owner: TransactionID, at coordinator: NodeID, isShared: Bool)
+        -> Reservation
+    {
+        let replica: Replica = replica(anchor)
+        let held: Reservation = Reservation(
+            issueTicket(in: replica), in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
+            at: coordinator, now: now)
+        held.onFetch(isBrief: true, at: now)
+        held.lock(hashes: intent.keys, isShared: isShared)
+        return add(held, replica)
+    }
+
     /// Locks the keys of a transaction that an earlier leader has prepared.
     /// - Parameter names: nil for all keys of the slot.
     func restore(_ id: SlotLock.ID, locking names: [[UInt8]]?, _ replica: Replica) {
@@ -67,7 +81,7 @@ package final class Reservations: ServingPart {
 
     private func add(_ new: Reservation, _ replica: Replica) -> Reservation {
         lockTable.add(new, replica)
-        slots.insert(new.slot)
+        new.forEachSlot { slots.insert($0) }
         return new
     }
 
@@ -80,14 +94,19 @@ package final class Reservations: ServingPart {
     func end(_ held: Reservation?, _ replica: Replica) {
         guard let held else { return }
         lockTable.remove(held, replica)
-        if lockTable.reservations(in: held.slot).isEmpty { slots.remove(held.slot) }
-        slotLocks.noteUnlocked(held.slot, replica)
+        let (lockTable, slotLocks): (LockTable, SlotLocks) = (lockTable, slotLocks)
+        held.forEachSlot { slot in
+            if lockTable.reservations(in: slot).isEmpty { slots.remove(slot) }
+            slotLocks.noteUnlocked(slot, replica)
+        }
+        // The parts of parallel commits wait there.
+        if replica.isWide { slotLocks.noteUnlocked(replica.firstSlot, replica) }
     }
 
     /// The reservations in all slots of the shard.
     func all(in replica: Replica) -> [Reservation] {
-        replica.isWide
-            ? lockTable.heldSlots(of: replica).flatMap(lockTable.reservations) : lockTable.reservations(in: replica.firstSlot)
+        guard replica.isWide else { return lockTable.reservations(in: replica.firstSlot) }
+        return lockTable.heldSlots(of: replica).flatMap { slot in lockTable.reservations(in: slot).filter { $0.slot == slot } }
     }
 
     /// True if its coordinator was heard from recently.
@@ -119,7 +138,9 @@ package final class Reservations: ServingPart {
                     held.renew(at: now)
                     renewedCount += 1
                 }
-                if !isActive(held), !held.isPrepared || !slotLocks.isStored(held) { end(held, replica(slot)) }
+                if !isActive(held), !held.isPrepared || held.otherSlots == nil && !slotLocks.isStored(held) {
+                    end(held, replica(slot))
+                }
             }
             if starvedSince[slot] == nil, longCommands.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }

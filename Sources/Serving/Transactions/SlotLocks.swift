@@ -66,6 +66,7 @@ package final class SlotLocks: ServingPart {
         replica.forEachSlot { slot in
             let spaces: Tally.Spaces = replica.tally(of: slot).spaces
             if spaces.locks > 0 { lockTable.noteLocked(slot, replica) }
+            if spaces.decisions > 0 { service.votes.restore(in: slot, of: replica) }
             guard spaces.decisions > 0, !has(.forgetIntents) else { return }
             for id in storedIntents(in: slot) where reservations.holder(id.version, in: slot) == nil {
                 guard case .changes(let changes) = lock(named: id.nameOfIntent, in: slot, withChanges: true)?.intent else {

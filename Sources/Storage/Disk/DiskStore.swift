@@ -20,8 +20,9 @@ package final class DiskStore: Store {
     /// longer than keys, format 6 no spaces and no replies of procedures, format 7 no locks and no users,
     /// format 8 a record for each remembered request (`FormatUpgrade`), format 9 no keys above 4 KiB or values above 16 MiB,
     /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log,
-    /// format 14 no shared log entries and no tallies of slots, format 15 no compact changes and no request ids by reference.
-    static let format: UInt32 = 16
+    /// format 14 no shared log entries and no tallies of slots, format 15 no compact changes and no request ids by reference,
+    /// format 16 no votes.
+    static let format: UInt32 = 17
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 

@@ -41,8 +41,11 @@ extension RingNode {
 
     /// Calls `take` with how this node is then, in this turn where little goes on, else in one of the next.
     package func requestStatus(_ take: @escaping (NodeStatus) -> Void) {
-        statusRounds.append(take)
-        requestEndOfTurn()
+        // DBSIZE adds up the keys of these answers.
+        service.provisional.afterCommits { [unowned self] in
+            statusRounds.append(take)
+            requestEndOfTurn()
+        }
     }
 
     /// Every turn.

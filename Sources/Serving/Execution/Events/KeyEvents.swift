@@ -18,6 +18,8 @@ package final class KeyEvents: ServingPart {
     package private(set) var notesEvents = false
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
+    /// True if anybody hears of changes, by events or by invalidations.
+    package var areReported: Bool { notesEvents || changes != nil }
     private var pendingEvents: [PendingEvents] = []
     /// True if committed events are left for the next turn.
     private(set) var hasUnpublishedEvents: Bool = false

@@ -265,7 +265,7 @@ package final class ReadPath: ServingPart {
         switch read.request.operation {
         case .query(.emptySlots): emptySlots(for: read)
         // It reads the tables of all shards that this node leads.
-        case .query(.randomKey) where !service.provisional.areCommitted(asOf: read.since): nil
+        case .query(.randomKey) where service.provisional.holdsBack(readFrom: read.since): nil
         default: self.read(read.request, of: read.replica)
         }
     }

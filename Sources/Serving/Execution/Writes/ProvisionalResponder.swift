@@ -80,7 +80,7 @@ package final class ProvisionalResponder: ServingPart {
 
     /// Responds to the writes that have become durable here, or that the other members have committed first.
     @inline(__always)
-    func sendResponses() { if !queues.isEmpty || !sent.isEmpty { respond() } }
+    func sendResponses() { if !queues.isEmpty || !sent.isEmpty || !waitingReads.isEmpty { respond() } }
 
     private func respond() {
         for queue in queues { respond(to: queue) }
@@ -90,11 +90,11 @@ package final class ProvisionalResponder: ServingPart {
         nextReminderAt = sent.first(where: \.isCommitted).map { $0.time + Self.patience }
     }
 
-    /// A shard without a majority holds none up for long.
+    /// Whether a read of all this node's tables has to wait on. A shard without a majority holds none up for long.
+    func holdsBack(readFrom since: Instant) -> Bool { !areCommitted(asOf: since) && now.since(since) < Self.readWaitMax }
+
     private func runWaitingReads() {
-        while let first = waitingReads.first, areCommitted(asOf: first.since) || now.since(first.since) >= Self.readWaitMax {
-            waitingReads.popFirst()?.read()
-        }
+        while let first = waitingReads.first, !holdsBack(readFrom: first.since) { waitingReads.popFirst()?.read() }
     }
 
     private func respond(to queue: Queue) {
@@ -118,7 +118,7 @@ package final class ProvisionalResponder: ServingPart {
         sent.append(Sent(queue: queue, position: position, time: now))
     }
 
-    private var mustCommitFirst: Bool { keyEvents.notesEvents || keyEvents.changes != nil }
+    private var mustCommitFirst: Bool { keyEvents.areReported }
 
     private func handBack(_ queue: Queue) {
         while let write = queue.writes.popFirst() { queue.leadership.waiting.insert(write) }
@@ -141,10 +141,11 @@ package final class ProvisionalResponder: ServingPart {
         for item in sent.reversed() where !item.isCommitted { item.queue.leadership.waiting.provisionalSince = item.time }
     }
 
-    /// Whether the writes whose responses had left at `time` are committed.
+    /// Whether the tables have the writes and parallel commits whose responses had left at `time`.
     /// - Parameter replica: nil for all shards.
     func areCommitted(asOf time: Instant, in replica: Replica? = nil) -> Bool {
         sent.allSatisfy { $0.time > time || $0.isCommitted || replica != nil && replica !== $0.queue.replica }
+            && service.votes.areApplied(asOf: time, in: replica)
     }
 
     /// The writes without a response join the others that wait. A member that holds responses sends their requests again in the next epoch.

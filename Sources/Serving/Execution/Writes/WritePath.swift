@@ -45,12 +45,18 @@ package final class WritePath: ServingPart {
             let reason = "slot \(request.slot) has used up the versions of its epoch"
             return responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
-        guard let (entry, answer) = cold.attempt(if: isAttempt, { makeEntry(for: request, version, replica) }) else { return }
+        guard let (entry, answer) = cold.attempt(if: isAttempt, { makeEntry(for: request, from: origin, version, replica) })
+        else {
+            return
+        }
         guard failure == nil else {
             return responder.respond(.outcome(.unavailable(responder.failureReason)), to: request.number, at: origin)
         }
         guard !executor.isAwaiting else { return }
         if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
+        if case .refused(let fault) = answer, case .crossSlot(.bundle) = request.operation {
+            return responder.respond(.outcome(.refused(fault)), to: request.number, at: origin)
+        }
         if executor.overrun != nil, longCommands.hasOverrun(request), case .refused = answer {
             return longCommands.begin(request, from: origin, replica)
         }
@@ -75,7 +81,9 @@ package final class WritePath: ServingPart {
     }
 
     /// The log entry of a write, and its whole answer.
-    private func makeEntry(for request: ForwardedRequest, _ version: Version, _ replica: Replica) -> (LogEntry, WriteAnswer) {
+    private func makeEntry(for request: ForwardedRequest, from origin: Origin, _ version: Version, _ replica: Replica) -> (
+        LogEntry, WriteAnswer
+    ) {
         if recordsRefusal(of: request, replica), !request.operation.isOf(request.slot, replica) {
             let answer: WriteAnswer = .refused(.otherSlot)
             return (
@@ -86,6 +94,9 @@ package final class WritePath: ServingPart {
         }
         if case .procedure(let procedure) = request.operation {
             return executor.makeEntry(running: procedure, for: request, version, replica)
+        }
+        if case .crossSlot(.bundle(let step)) = request.operation {
+            return service.voter.makeEntry(for: step, request, from: origin, version, replica)
         }
         let computation: Computation = compute(
             request.operation, request.key, in: request.slot, version, replica, as: request.request)

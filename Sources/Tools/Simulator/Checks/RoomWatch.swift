@@ -53,6 +53,7 @@ struct RoomWatch {
             {
                 unstages = true
             }
+            if space == .votes { unstages = true }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
             if new?.isCollection == false, space != .pages, Database(of: name, in: slot) != CacheWorkload.database,
                 new?.value != CollectionWorkload.stringValue

@@ -11,7 +11,7 @@ package struct DefectHunt: Sendable {
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
-    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests` and `DegradedNodeTests`.
+    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `ParallelCommitTests` and `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -21,7 +21,8 @@ package struct DefectHunt: Sendable {
         .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
         .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs, .forgetSharedRequestIDs, .readPastOwnWrites,
         .forgetLoadedExpiries, .abandonParkedRequests, .ignoreDegradedNodes, .judgeNodesAlone, .degradeMajorities, .skipProbation,
-        .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull,
+        .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
+        .prepareInAnyEpoch, .reshapePastVotes,
     ]
 
     package let defect: Defect

@@ -189,7 +189,7 @@ final class CrossSlotWorkload: SideWorkload {
     /// What is not yet as it should be; nil: all is.
     var unsettled: String? {
         guard clients.isStopped else { return nil }
-        return remains(of: "a transaction", in: Self.slots, [.lock, .decisions], unlessLost: [.staged, .garbage])
+        return remains(of: "a transaction", in: Self.slots, [.lock, .decisions, .votes], unlessLost: [.staged, .garbage])
             ?? (clients.pendingCount == 0 ? nil : "a client of cross-slot transactions still waits")
     }
 

@@ -1,0 +1,184 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcServing
+
+/// Groups the bundles of this node's clients into transactions, and retries those that lose a conflict.
+///
+/// A transaction costs each of its shards two log entries, however many commands it has. So the bundles that arrive while one is
+/// under way wait a moment, and go together.
+package final class BundleScheduler: CoordinatorPart {
+    private struct Request {
+        let bundle: CommandBundle
+        let token: UInt64
+        let mayShare: Bool
+        let since: Instant
+        let onOutcome: (Outcome) -> Void
+    }
+
+    private final class Transaction {
+        let requests: [Request]
+        let since: Instant
+        /// It stays the same in all attempts, so that a transaction that keeps losing becomes the oldest.
+        let age: Timestamp
+        let slots: SlotSet
+        var attempt: BundleAttempt?
+        var attemptCount: Int = 0
+
+        init(of requests: [Request], since: Instant, age: Timestamp) {
+            (self.requests, self.since, self.age) = (requests, since, age)
+            var slots: SlotSet = SlotSet()
+            for request in requests { for slot in request.bundle.slots { slots.insert(slot) } }
+            self.slots = slots
+        }
+
+        var isWrite: Bool { requests[0].bundle.isWrite }
+    }
+
+    /// A bundle waits for company for half the time that transactions have lately taken, within these bounds.
+    private static let gatherTimes: ClosedRange<Duration> = .milliseconds(2) ... .milliseconds(50)
+    /// A write waits for this node's transactions on the same slots, with which it would probably conflict, unless they are older than this.
+    private static let overlapTime: Duration = .milliseconds(150)
+    /// A group that has not got its locks by then is dissolved, since only one of its bundles may be waiting.
+    private static let groupPatience: Duration = .milliseconds(300)
+    /// For this long after a conflict, writes lock their keys before they are prepared.
+    private static let contentionTime: Duration = .milliseconds(250)
+    private static let groupCommandsMax: Int = 8_192
+    private static let groupBytesMax: Int = 2 << 20
+    /// A failover may use up the whole deadline, and then costs an attempt too.
+    private static let attemptsMin: Int = 3
+
+    private var reads: [Request] = []
+    private var writes: [Request] = []
+    /// Oldest first.
+    private var running: [Transaction] = []
+    private var contendedUntil: Instant = .zero
+    private var gatherTime: Duration = BundleScheduler.gatherTimes.lowerBound
+    private var heardCut: UInt64 = 0
+    /// When `startDue` has work.
+    private(set) var dueAt: Instant?
+
+    var isIdle: Bool { running.isEmpty && dueAt == nil }
+    /// The highest `Cut` that this node or a leader is known to have heard of.
+    var latestCut: UInt64 { replicator.has(.ignoreCuts) ? 0 : max(heardCut, service.latestCut) }
+
+    func noteCut(_ number: UInt64) { heardCut = max(heardCut, number) }
+
+    /// - Parameters:
+    ///   - mayShare: false for a bundle that is likely to need the general route, and would hold the others up.
+    ///   - onOutcome: gets `refused(.otherSlot)` if nothing was done because the bundle needs that route.
+    func submit(_ bundle: CommandBundle, token: UInt64, mayShare: Bool = true, onOutcome: @escaping (Outcome) -> Void) {
+        let request: Request = Request(
+            bundle: bundle, token: token, mayShare: mayShare, since: replicator.now, onOutcome: onOutcome)
+        if bundle.isWrite { writes.append(request) } else { reads.append(request) }
+        dueAt = replicator.now
+    }
+
+    func startDue() {
+        guard dueAt.map({ $0 <= replicator.now }) == true else { return }
+        dueAt = nil
+        if mayStart(isWrite: true) { writes.insert(contentsOf: start(from: exchange(&writes, with: [])), at: 0) }
+        if mayStart(isWrite: false) { reads.insert(contentsOf: start(from: exchange(&reads, with: [])), at: 0) }
+        if !reads.isEmpty || !writes.isEmpty { dueAt = dueAt ?? replicator.now + Self.gatherTimes.lowerBound }
+    }
+
+    func onTick() {
+        for transaction in running where transaction.requests.count > 1 && elapsed(transaction.since) >= Self.groupPatience {
+            transaction.attempt?.withdraw()
+        }
+    }
+
+    private func elapsed(_ since: Instant) -> Duration { replicator.now.since(since) }
+
+    private func mayStart(isWrite: Bool) -> Bool {
+        !(isWrite ? writes : reads).isEmpty
+            && running.last { $0.isWrite == isWrite }.map { elapsed($0.since) >= gatherTime } != false
+    }
+
+    /// - Returns: the requests that wait on.
+    private func start(from waiting: [Request]) -> [Request] {
+        // A write that has waited long is passed by no other, and no longer yields to reads.
+        let isOverdue: Bool = elapsed(waiting[0].since) >= Self.overlapTime
+        var busy: SlotSet = SlotSet()
+        for other in running where waiting[0].bundle.isWrite && elapsed(other.since) < Self.overlapTime {
+            if other.isWrite || !isOverdue { busy.formUnion(other.slots) }
+        }
+        if isOverdue, waiting[0].bundle.slots.contains(where: busy.contains) { return waiting }
+        var (group, alone, rest): ([Request], [Request], [Request]) = ([], [], [])
+        var (count, size): (Int, Int) = (0, 0)
+        for request in waiting {
+            let bundle: CommandBundle = request.bundle
+            let fits: Bool =
+                count + bundle.slots.count <= Self.groupCommandsMax && size + bundle.commands.size <= Self.groupBytesMax
+            if !fits && !group.isEmpty || !busy.isEmpty && bundle.slots.contains(where: busy.contains) {
+                rest.append(request)
+            } else if request.mayShare {
+                group.append(request)
+                (count, size) = (count + bundle.slots.count, size + bundle.commands.size)
+            } else {
+                alone.append(request)
+            }
+        }
+        if !group.isEmpty { begin(group) }
+        for request in alone { begin([request], locksFirst: true) }
+        return rest
+    }
+
+    private func begin(_ requests: [Request], locksFirst: Bool = false) {
+        let transaction: Transaction = Transaction(of: requests, since: replicator.now, age: replicator.wallTime)
+        running.append(transaction)
+        attempt(transaction, locksFirst: locksFirst || replicator.now < contendedUntil)
+    }
+
+    private func attempt(_ transaction: Transaction, locksFirst: Bool) {
+        let id: TransactionID = TransactionID(startedAt: transaction.age, request: coordinator.crossSlot.nextID())
+        let attempt: BundleAttempt = BundleAttempt(of: transaction.requests.map(\.bundle), as: id, at: coordinator)
+        transaction.attempt = attempt
+        transaction.attemptCount += 1
+        attempt.begin(locksFirst: locksFirst) { [unowned self, unowned transaction] in onEnd(of: transaction, $0) }
+    }
+
+    private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
+        let time: Duration = elapsed(transaction.since)
+        if case .lost = end, time < replicator.settings.requestTimeout || transaction.attemptCount < Self.attemptsMin {
+            contendedUntil = replicator.now + Self.contentionTime
+            coordinator.crossSlot.noteRetry()
+            return attempt(transaction, locksFirst: true)
+        }
+        let (requests, commits): ([Request], [KeyChange.Write]) = (transaction.requests, transaction.attempt?.commits ?? [])
+        running.removeAll { $0 === transaction }
+        gatherTime = min(max((gatherTime * 3 + time / 2) / 4, Self.gatherTimes.lowerBound), Self.gatherTimes.upperBound)
+        if dueAt != nil { dueAt = replicator.now }
+        conclude(requests, end, commits: commits)
+    }
+
+    private func conclude(_ requests: [Request], _ end: BundleAttempt.End, commits: [KeyChange.Write]) {
+        switch end {
+        case .done(let outcomes):
+            coordinator.crossSlot.noteCompleted(requests.count)
+            for (request, outcome) in zip(requests, outcomes) {
+                if case .written(let version, _, _) = outcome, !commits.isEmpty {
+                    let reported: KeyChange.Write = KeyChange.Write(
+                        slot: request.bundle.slots[request.bundle.anchor], version: version)
+                    let own: [KeyChange.Write] = requests.count == 1 ? writes(of: request.bundle, in: commits) : []
+                    coordinator.replies.noteTransaction(request.token, writes: own, reported: reported)
+                }
+                request.onOutcome(outcome)
+            }
+        // One bundle must not send the others down the general route.
+        case .unfit where requests.count > 1: for request in requests { begin([request], locksFirst: true) }
+        case .unfit: requests[0].onOutcome(.refused(.otherSlot))
+        case .lost: for request in requests { request.onOutcome(.busy("other transactions kept taking the keys of this one")) }
+        case .failed(let outcome): for request in requests { request.onOutcome(outcome) }
+        }
+    }
+
+    /// Changes are reported by slot, and `commits` has one entry for each shard.
+    private func writes(of bundle: CommandBundle, in commits: [KeyChange.Write]) -> [KeyChange.Write] {
+        guard service.keyEvents.changes != nil else { return [] }
+        let versions: [Slot: Version] = Dictionary(commits.map { ($0.slot, $0.version) }, uniquingKeysWith: max)
+        return SlotSet(bundle.slots).compactMap { slot in
+            versions[replicator.shard(of: slot).firstSlot].map { KeyChange.Write(slot: slot, version: $0) }
+        }
+    }
+}

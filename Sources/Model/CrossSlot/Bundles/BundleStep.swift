@@ -1,0 +1,122 @@
+import TorcBase
+
+/// What a shard is asked during a parallel commit (docs/design/parallel-commit.md). A request id names one attempt.
+///
+/// A part that cannot go ahead is refused for good: with `interrupted` if another attempt may succeed, and with `otherSlot` if its
+/// commands need the general route.
+package enum BundleStep: Equatable, Sendable {
+    /// One shard's share of the commands.
+    package struct Part: Equatable, Sendable {
+        package let owner: TransactionID
+        /// The part is valid in no other epoch of the shard.
+        package let epoch: Epoch
+        package var commands: CommandList = CommandList()
+
+        package init(of owner: TransactionID, in epoch: Epoch) { (self.owner, self.epoch) = (owner, epoch) }
+    }
+
+    /// The answer to `inquire`. The numbers are on the wire: do not change them.
+    package enum Standing: UInt64, Sendable {
+        case absent = 0
+        case prepared = 1
+        case committed = 2
+    }
+
+    /// Waits for the keys, runs the commands and keeps their effects in memory. The answer is a `RunAnswer`.
+    case run(Part, isShared: Bool)
+    /// Ends a run that only read. Succeeds if its keys were still locked, once the leader is confirmed.
+    case validate(RequestID)
+    /// Ends a run that will not be prepared.
+    case release(RequestID)
+    /// Stores the shard's `Vote`. With commands it runs them first and waits for no key; without, it takes the effects of `run`. The
+    /// only participant applies its effects instead.
+    /// - Parameter cut: the transaction comes after every `Cut` up to this number.
+    case prepare(Part, participants: [Slot], cut: UInt64)
+    /// Applies the vote's effects, and deletes the votes of earlier transactions.
+    case commit(RequestID, forgetting: [RequestID])
+    case abort(RequestID)
+    /// Deletes the votes of transactions that all participants have committed.
+    case forget([RequestID])
+    /// Asks for the vote's `Standing`. A vote that is absent will never be prepared.
+    case inquire(RequestID)
+
+    package var isWrite: Bool {
+        switch self {
+        case .run, .validate, .release, .inquire: false
+        case .prepare, .commit, .abort, .forget: true
+        }
+    }
+}
+
+/// A leader's answer to `BundleStep.run`. It counts only if the part is validated or prepared later.
+package struct RunAnswer {
+    /// The highest `Cut` that the leader knows.
+    package let cut: UInt64
+    /// The bytes of a `ProcedureReply`.
+    package let replies: [UInt8]
+
+    package init(cut: UInt64, replies: [UInt8]) { (self.cut, self.replies) = (cut, replies) }
+
+    package init?(_ outcome: Outcome) {
+        guard case .answer(.reply(let bytes)) = outcome, case var reader = ByteReader(bytes), let cut = try? reader.readUInt64()
+        else { return nil }
+        self.init(cut: cut, replies: reader.readRest())
+    }
+
+    package var outcome: Outcome { .answer(.reply(withUnsafeBytes(of: cut.littleEndian, Array.init) + replies)) }
+}
+
+// All of this is on the wire: do not change it.
+
+extension BundleStep.Part: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(owner)
+        writer.write(epoch)
+        writer.write(commands)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        try self.init(of: reader.read(), in: reader.read())
+        commands = try reader.read()
+    }
+}
+
+extension BundleStep: WireFormat {
+    private static let idBytes: Int = 16
+
+    package func write(to writer: inout ByteWriter) {
+        switch self {
+        case .run(let part, let isShared):
+            writer.write(kind: 1, part)
+            writer.write(isShared)
+        case .validate(let id): writer.write(kind: 2, id)
+        case .release(let id): writer.write(kind: 3, id)
+        case .prepare(let part, let participants, let cut):
+            writer.write(kind: 4, part)
+            writer.write(participants)
+            writer.write(cut)
+        case .commit(let id, let finished):
+            writer.write(kind: 5, id)
+            writer.write(finished)
+        case .abort(let id): writer.write(kind: 6, id)
+        case .forget(let finished):
+            writer.write(UInt8(7))
+            writer.write(finished)
+        case .inquire(let id): writer.write(kind: 8, id)
+        }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        switch try reader.readUInt8() {
+        case 1: self = try .run(reader.read(), isShared: reader.readBool())
+        case 2: self = .validate(try reader.read())
+        case 3: self = .release(try reader.read())
+        case 4: self = try .prepare(reader.read(), participants: reader.readArray(elementBytesMin: 2), cut: reader.readUInt64())
+        case 5: self = try .commit(reader.read(), forgetting: reader.readArray(elementBytesMin: Self.idBytes))
+        case 6: self = .abort(try reader.read())
+        case 7: self = .forget(try reader.readArray(elementBytesMin: Self.idBytes))
+        case 8: self = .inquire(try reader.read())
+        default: throw .invalid("step of a parallel commit")
+        }
+    }
+}

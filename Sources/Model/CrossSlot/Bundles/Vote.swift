@@ -1,0 +1,76 @@
+import TorcBase
+
+/// The record of a shard's part in a parallel commit. The transaction is committed as soon as all participants have stored one.
+///
+///     prepared ── commit ──▶ committed ── all participants have committed ──▶ (gone)
+///        └── abort ──▶ (gone)
+///
+/// It is on disk, in `Space.votes`: do not change it.
+package struct Vote: Equatable, Sendable {
+    package struct ID: Hashable, Comparable, Sendable {
+        package let attempt: RequestID
+        /// The slot that names the participant and stores the vote.
+        package let slot: Slot
+
+        package init(of attempt: RequestID, in slot: Slot) { (self.attempt, self.slot) = (attempt, slot) }
+
+        /// Nil if `name` is not that of a vote.
+        package init?(name: UnsafeRawBufferPointer, in slot: Slot) {
+            guard name.count == Space.prefixBytes + 16 else { return nil }
+            let (origin, number): (UInt64, UInt64) = (
+                name.littleEndian(at: Space.prefixBytes), name.littleEndian(at: Space.prefixBytes + 8)
+            )
+            self.init(of: RequestID(origin: origin, number: number), in: slot)
+        }
+
+        package var name: [UInt8] {
+            withUnsafeBytes(of: (attempt.origin.littleEndian, attempt.number.littleEndian)) { Space.votes.name(of: $0, in: slot) }
+        }
+
+        package static func < (left: ID, right: ID) -> Bool {
+            (left.attempt.origin, left.attempt.number, left.slot) < (right.attempt.origin, right.attempt.number, right.slot)
+        }
+    }
+
+    /// What a part has locked, and what it changes if the transaction commits.
+    package struct Intent: Equatable, Sendable {
+        package var slots: [Slot] = []
+        /// The `XXH3` hashes of the keys that were read or written.
+        package var keys: [UInt64] = []
+        /// See `Draft.packedChanges`.
+        package var changes: [UInt8] = []
+
+        package init() {}
+    }
+
+    package let participants: [Slot]
+    /// Nil once the vote is committed.
+    package let intent: Intent?
+
+    package init(among participants: [Slot], _ intent: Intent?) { (self.participants, self.intent) = (participants, intent) }
+}
+
+extension Vote: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(participants)
+        writer.write(intent != nil)
+        guard let intent else { return }
+        writer.write(intent.slots)
+        writer.write(UInt32(intent.keys.count))
+        for key in intent.keys { writer.write(key) }
+        writer.write(intent.changes)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        participants = try reader.readArray(elementBytesMin: 2)
+        guard try reader.readBool() else {
+            intent = nil
+            return
+        }
+        var intent: Intent = Intent()
+        intent.slots = try reader.readArray(elementBytesMin: 2)
+        for _ in 0..<(try reader.readCount(elementBytesMin: 8)) { intent.keys.append(try reader.readUInt64()) }
+        intent.changes = try reader.readBytes(max: Limits.valueBytesMax)
+        self.intent = intent
+    }
+}

@@ -1,0 +1,74 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+
+/// Runs a shard's part of a bundle, behind all writes in the log. It changes and locks nothing.
+final class PartRunner: ServingPart {
+    struct Result {
+        let replies: [UInt8]
+        let intent: Vote.Intent
+        let events: [NameEvent]
+        /// The keys that it has used and that others have locked. Unless those locks end first, the result is void.
+        let conflict: Claim?
+    }
+
+    /// Larger parts are left to the general route, which stages long effects and sends long replies in pieces.
+    private static let replyBytesMax: Int = 1 << 20
+    private static let changedBytesMax: Int = 4 << 20
+    private static let commandsPerClockRead: Int = 256
+
+    /// - Returns: nil if the commands need the general route.
+    func run(_ commands: CommandList, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
+        guard let runner = executor.runner, !isWrite || hasRoom(replica) else { return nil }
+        let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
+        let draft: Draft = view.draft
+        defer {
+            draft.end()
+            executor.clearOverrun()
+        }
+        if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
+        var intent: Vote.Intent = Vote.Intent()
+        guard let replies = run(commands, by: runner, on: view, replica, slots: &intent.slots) else { return nil }
+        // A collection that was made and deleted here leaves no head by which the commit could find its pages.
+        if isWrite, draft.makesPages { draft.noteGarbage() }
+        intent.keys = draft.entries.compactMap { $0.database == nil ? nil : XXH3.hash($0.name) }
+        if isWrite { intent.changes = draft.packedChanges }
+        let conflict: Claim? = keyLocks.conflict(of: view, isWrite: isWrite, replica)
+        return Result(replies: replies.bytes, intent: intent, events: draft.events ?? [], conflict: conflict)
+    }
+
+    private func hasRoom(_ replica: Replica) -> Bool {
+        admission.takesData(replica) && !(memory.isAnyDatabaseFull && evictor.isFull(.zero))
+            && executor.hasRoomForReplies(replica)
+    }
+
+    private func run(
+        _ commands: CommandList, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica, slots: inout [Slot]
+    ) -> ProcedureReply? {
+        let (lockTable, writeSets, draft): (LockTable, WriteSets, Draft) = (lockTable, writeSets, view.draft)
+        var replies: ProcedureReply = ProcedureReply(capacity: 256)
+        var (count, lookups, misses): (Int, UInt32, UInt32) = (0, 0, 0)
+        let isWhole: Bool = commands.forEach { item in
+            count += 1
+            guard replica.holds(item.slot), !lockTable.isLocked(at: item.slot, replica) else { return false }
+            writeSets.advance(to: item.slot)
+            guard let result = runner.run(item.command, on: view), !view.hasScanned, !view.hasEnteredOthers, !draft.hasFlushes,
+                !item.mustSucceed || result.reply.first != UInt8(ascii: "-")
+            else { return false }
+            if let pieces = result.withMessages { replies.append(pieces: pieces) } else { replies.append(reply: result.reply) }
+            if !item.command.isWrite {
+                (lookups, misses) = (lookups + UInt32(result.lookups.all), misses + UInt32(result.lookups.misses))
+            }
+            if slots.last != item.slot { slots.append(item.slot) }
+            let readsClock: Bool = item.command.script != nil || count.isMultiple(of: Self.commandsPerClockRead)
+            return replies.bytes.count <= Self.replyBytesMax && draft.changedBytes <= Self.changedBytesMax
+                && !(readsClock && executor.isTurnLong())
+        }
+        guard isWhole, count > 0 else { return nil }
+        guard lookups > 0 else { return replies }
+        if !cold.hasMissed { memory.noteLookups(Int(lookups), misses: Int(misses), in: .zero) }
+        replies.append(ReadSummary(version: replica.log.position, lookups: lookups, misses: misses))
+        return replies
+    }
+}

@@ -1,0 +1,184 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// One shard's side of a parallel commit (docs/design/parallel-commit.md).
+///
+/// Invariants:
+/// - A part that was refused, aborted or reported absent is never prepared afterwards. Only the leader of the part's epoch could
+///   prepare it, and that leader remembers the revocation.
+/// - A part that is being prepared waits for no key, so a prepared vote is never part of a deadlock.
+/// - Locks and rows change only if the step's log entry is sure to be appended.
+final class Voter: ServingPart {
+    private lazy var runner: PartRunner = attached(PartRunner(replicator))
+    private var revoked: Revocations = Revocations()
+
+    private var votes: VoteTable { service.votes }
+
+    private func revoke(_ id: Vote.ID) {
+        revoked.insert(id, now: now)
+        votes.release(id)
+    }
+
+    private func isValid(_ part: BundleStep.Part, in slot: Slot, _ replica: Replica) -> Bool {
+        replica.isPartial && (part.epoch == replica.epoch || has(.prepareInAnyEpoch))
+            && (!revoked.contains(Vote.ID(of: part.owner.request, in: slot)) || has(.prepareWhenRevoked))
+    }
+
+    /// False if what was just computed rests on a cold key, a failed disk or a corrupt record.
+    private func isSound(_ replica: Replica) -> Bool { !cold.hasMissed && failure == nil && !integrity.hasCorruptEntry(replica) }
+
+    // MARK: Steps that write nothing
+
+    func serve(_ step: BundleStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
+        var outcome: Outcome = .refused(.interrupted)
+        switch step {
+        case .run(let part, let isShared):
+            let result: Outcome?? = cold.attempt(if: isAttempt) {
+                run(part, isShared: isShared, in: request.slot, from: origin, replica)
+            }
+            guard case let answer?? = result else { return }
+            if !integrity.stopIfCorrupt(replica) { outcome = answer }
+        case .validate(let attempt):
+            let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
+            guard votes.reserved(id) != nil || has(.skipReadValidation) else { break }
+            votes.release(id)
+            return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(0)))
+        case .release(let attempt): revoke(Vote.ID(of: attempt, in: request.slot))
+        case .inquire(let attempt):
+            let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
+            let standing: BundleStep.Standing = votes.vote(id).map { $0.intent == nil ? .committed : .prepared } ?? .absent
+            guard failure == nil, !integrity.stopIfCorrupt(replica) else { break }
+            if standing == .absent { revoke(id) }
+            return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(standing.rawValue)))
+        case .prepare, .commit, .abort, .forget: break
+        }
+        responder.respond(.outcome(outcome), to: request.number, at: origin)
+    }
+
+    /// - Returns: nil if the part has to wait for a key.
+    private func run(_ part: BundleStep.Part, isShared: Bool, in slot: Slot, from origin: Origin, _ replica: Replica) -> Outcome?
+    {
+        guard isValid(part, in: slot, replica) else { return .refused(.interrupted) }
+        guard let result = runner.run(part.commands, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
+            return .refused(.otherSlot)
+        }
+        guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
+            executor.noteAwaited(.keys(result.conflict ?? Claim(scope: .keys([]), isWrite: !isShared)))
+            return nil
+        }
+        votes.reserve(result, for: part.owner, as: Vote.ID(of: part.owner.request, in: slot), isShared: isShared, from: origin)
+        return RunAnswer(cut: has(.ignoreCuts) ? 0 : backupCuts.latestCut, replies: result.replies).outcome
+    }
+
+    // MARK: Steps that write
+
+    /// - Returns: the step's log entry and its answer. A refusal is not logged.
+    func makeEntry(for step: BundleStep, _ request: ForwardedRequest, from origin: Origin, _ version: Version, _ replica: Replica)
+        -> (LogEntry, WriteAnswer)
+    {
+        defer { writeSets.view.draft.end() }
+        let write: StepWrite = StepWrite(request: request, origin: origin, version: version, replica: replica)
+        var answer: WriteAnswer = .written()
+        switch step {
+        case .prepare(let part, let participants, let cut):
+            answer = prepare(part, among: participants, cut: cut, write)
+            if case .refused = answer, !cold.hasMissed { revoke(write.id(of: part.owner.request)) }
+        case .commit(let attempt, let finished): commit(write.id(of: attempt), forgetting: finished, write)
+        case .forget(let finished): commit(nil, forgetting: finished, write)
+        case .abort(let attempt): abort(write.id(of: attempt), write)
+        case .run, .validate, .release, .inquire: answer = .refused(.interrupted)
+        }
+        if case .refused = answer { _ = begin(write) }
+        let remembered: BriefAnswer = BriefAnswer(answer.remembered)
+        return (LogEntry(writeSets.view.draft, request: request.request, key: [], answer: remembered), answer)
+    }
+
+    private struct StepWrite {
+        let request: ForwardedRequest
+        let origin: Origin
+        let version: Version
+        let replica: Replica
+
+        func id(of attempt: RequestID) -> Vote.ID { Vote.ID(of: attempt, in: request.slot) }
+    }
+
+    private func begin(_ write: StepWrite) -> Draft {
+        let draft: Draft = writeSets.begin(write.version, in: write.request.slot, of: write.replica).draft
+        writeSets.allowPatches()
+        return draft
+    }
+
+    private func finish(_ write: StepWrite) -> Bool { executor.finishIfSound(write.replica) && !cold.hasMissed }
+
+    private func prepare(_ part: BundleStep.Part, among participants: [Slot], cut: UInt64, _ write: StepWrite) -> WriteAnswer {
+        let (id, replica): (Vote.ID, Replica) = (write.id(of: part.owner.request), write.replica)
+        // A vote that cannot be committed would keep the keys of all other participants locked.
+        guard isValid(part, in: id.slot, replica), !admission.isStuck(replica),
+            participants.count == 1 || !backupCuts.hasPassed(cut: cut, replica)
+        else { return .refused(.interrupted) }
+        var replies: [UInt8]?
+        if !part.commands.isEmpty {
+            guard participants.count == 1 || cut >= backupCuts.latestCut || has(.ignoreCuts), !lockDrain.isUnderWay(in: replica)
+            else { return .refused(.interrupted) }
+            guard let result = runner.run(part.commands, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
+                return .refused(.otherSlot)
+            }
+            guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
+                return .refused(.interrupted)
+            }
+            votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
+            replies = result.replies
+        }
+        guard let (intent, events) = votes.reserved(id) else { return .refused(.interrupted) }
+        let draft: Draft = begin(write)
+        if participants.count == 1 {
+            apply(intent, events, to: draft, replica)
+        } else {
+            backupCuts.raise(CutMark(number: cut), in: draft, replica)
+            put(Vote(among: participants, intent), as: id, in: draft)
+        }
+        if let replies { executor.keepIfLong(replies, to: write.request.request) }
+        let isFinished: Bool = finish(write)
+        if isFinished, participants.count > 1 { votes.notePrepared(id, among: participants) } else { votes.release(id) }
+        return isFinished ? .written(replies.map { .reply($0) } ?? .none) : .refused(.interrupted)
+    }
+
+    private func commit(_ id: Vote.ID?, forgetting finished: [RequestID], _ write: StepWrite) {
+        let draft: Draft = begin(write)
+        var (committed, forgotten): (Vote.ID?, [Vote.ID]) = (nil, finished.map(write.id).filter { votes.vote($0)?.intent == nil })
+        if let id, let vote = votes.vote(id), let intent = vote.intent {
+            apply(intent, votes.events(of: id), to: draft, write.replica)
+            put(Vote(among: vote.participants, nil), as: id, in: draft)
+            committed = id
+            if has(.forgetVotesAtCommit) { forgotten.append(id) }
+        }
+        for id in forgotten { draft.remove(draft.unread(id.name, in: id.slot)) }
+        guard finish(write) else { return }
+        if let committed { votes.noteCommitted(committed, at: write.version) }
+        for id in forgotten { votes.remove(id) }
+    }
+
+    private func abort(_ id: Vote.ID, _ write: StepWrite) {
+        let draft: Draft = begin(write)
+        revoke(id)
+        guard votes.vote(id)?.intent != nil else { return }
+        draft.remove(draft.unread(id.name, in: id.slot))
+        if finish(write) { votes.remove(id) }
+    }
+
+    private func apply(_ intent: Vote.Intent, _ events: [NameEvent], to draft: Draft, _ replica: Replica) {
+        replicator.check(intent.slots.allSatisfy(replica.holds), "a shard does not split while it has a prepared vote")
+        draft.events? += events
+        let isIntact: Bool = draft.make(packed: intent.changes) { !replicator.isBeyondMemory || !cold.isCold($0, in: $1) }
+        if !isIntact { integrity.noteCorruptEntry(in: replica) }
+    }
+
+    private func put(_ vote: Vote, as id: Vote.ID, in draft: Draft) {
+        var writer: ByteWriter = ByteWriter(reserving: 256 + (vote.intent.map { $0.changes.count + 10 * $0.keys.count } ?? 0))
+        writer.write(vote)
+        draft.put(Content(digesting: writer.bytes), expiry: nil, at: draft.unread(id.name, in: id.slot))
+    }
+}
