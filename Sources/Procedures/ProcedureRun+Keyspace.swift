@@ -23,6 +23,7 @@ extension ProcedureRun {
         let prefix: [UInt8] = Self.literalPrefix(of: request.pattern ?? [])
         guard let view = try view(ofKeysFrom: prefix) else { return }
         if request.count > 4 * Context.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
+        if let view = view as? CrossSlotView { return try scan(request, withPrefix: prefix, by: view.scanner) }
         let spansSlots: Bool = draft.spansRing && database == .zero && Slot(ofKeysWithPrefix: prefix) == nil
         var next: Slot? = context.slot(of: database, withPrefix: prefix, from: spansSlots ? request.cursor.slot : 0)
         var after: [UInt8]? = next.flatMap { slot in
@@ -40,8 +41,22 @@ extension ProcedureRun {
             mark = after.flatMap { view.mark(of: $0, in: slot) }
             if after == nil { next = context.slot(of: database, withPrefix: prefix, from: slot.index + 1) }
         }
+        writePage(keys, next: next.map { ScanCursor(slot: $0.index, mark: mark) })
+    }
+
+    private func scan(_ request: ScanRequest, withPrefix prefix: [UInt8], by scanner: CrossSlotScanner) throws(RedisFault) {
+        let cursor: CrossSlotScanner.Cursor = CrossSlotScanner.Cursor(slot: request.cursor.slot, mark: request.cursor.mark)
+        let (names, next): ([[UInt8]], CrossSlotScanner.Cursor?) = scanner.page(
+            withPrefix: prefix, at: cursor, count: request.count)
+        let slotCount: Int = max((next?.slot ?? Slot.count) - cursor.slot, 0)
+        guard !isLate(after: 16 + slotCount + 8 * names.count) else { throw RedisFault(.procedureTooSlow) }
+        writePage(
+            names.filter { matches($0, in: draft.slot, request) }, next: next.map { ScanCursor(slot: $0.slot, mark: $0.mark) })
+    }
+
+    private func writePage(_ keys: [[UInt8]], next: ScanCursor?) {
         context.reply.array(2)
-        context.reply.bulk(String(next.map { ScanCursor(slot: $0.index, mark: mark).rawValue } ?? 0))
+        context.reply.bulk(String(next?.rawValue ?? 0))
         context.reply.bulks(keys)
     }
 

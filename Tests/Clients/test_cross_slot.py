@@ -91,6 +91,21 @@ class Replies(OnSharedRing):
             ('eval', listing, 2, 'a', 'b', '{tag}*'), ('multi',), ('del', 'key:2'), ('dbsize',), ('flushdb',), ('set', 'last', 1),
             ('randomkey',), ('scan', 0), ('exec',), ('dbsize',))
 
+    def test_a_script_scans_by_its_count(self):
+        scan = """local cursor, found, longest = '0', {}, 0
+            repeat
+                local page = redis.call('scan', cursor, 'match', ARGV[1], 'count', 500)
+                cursor, longest = page[1], math.max(longest, #page[2])
+                for _, key in ipairs(page[2]) do found[key] = true end
+                if ARGV[2] == 'del' and #page[2] > 0 then redis.call('del', unpack(page[2])) end
+            until cursor == '0'
+            local count = 0
+            for _ in pairs(found) do count = count + 1 end
+            return {count, longest <= 1000 and 1 or 0}"""
+        self.agree(('mset', *[word for n in range(9000) for word in (f'key:{n}', n)]), ('mset', *[word for n in range(1500) for word in (f'k{{tag}}{n}', n)]),
+                   ('eval', "redis.call('del', 'k{tag}7') redis.call('mset', 'k{tag}new', 1, 'knew', 1, 'k{tag}8', 1) " + scan, 0, 'k*', 'keep'),
+                   ('eval', scan, 0, 'key:*', 'del'), ('dbsize',))
+
     def test_a_script_cannot_catch_the_end_of_its_slot(self):
         self.agree(('eval', "redis.call('set', KEYS[1], 1) return {pcall(redis.call, 'incr', 'b'), redis.pcall('incr', 'c')}", 1, 'a'),
                    ('mget', 'a', 'b', 'c'))
@@ -248,6 +263,18 @@ class Behaviour(OnSharedRing):
         script = "for _, id in ipairs(redis.call('zrange', KEYS[1], 0, -1)) do redis.call('del', id) end return redis.call('del', KEYS[1])"
         self.assertEqual((client.eval(script, 1, 'done'), client.dbsize()), (1, 0))
         self.assertLess((counters(targets.sharded_ring().nodes) - before)['runs'], 40)
+
+    @unittest.skipUnless(targets.is_torc(), 'about Torc')
+    def test_a_script_that_cannot_go_on_without_each_value_takes_few_runs(self):
+        client, count = self.client(), 1000
+        client.mset({f'order:{n}': json.dumps({'price': n}) for n in range(count)})
+        client.rpush('list', *[f'member:{n:040}' for n in range(20_000)])
+        before = counters(targets.sharded_ring().nodes)
+        script = """local sum = 0
+            for id = 0, ARGV[1] - 1 do sum = sum + cjson.decode(redis.call('get', 'order:' .. id)).price end
+            return redis.call('incrby', 'total', sum + #redis.call('lrange', 'list', 0, -1))"""
+        self.assertEqual(client.eval(script, 0, count), sum(range(count)) + 20_000)
+        self.assertLess((counters(targets.sharded_ring().nodes) - before)['runs'], 20)
 
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_script_kill_ends_a_script_on_several_slots_and_undoes_it(self):

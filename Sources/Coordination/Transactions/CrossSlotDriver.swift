@@ -70,6 +70,7 @@ final class CrossSlotDriver {
             changesMax: service.settings.stagedChangesMax)
         settings.trustsGuesses = replicator.has(.commitOnMisses)
         id.attempt += 1
+        (thread, isComputing) = (nil, false)
         dropRun()
         run = CrossSlotRun(
             requests.map(\.operation), firstSlots: requests.map(\.slot), for: id, seed: replicator.random.next(), settings)
@@ -82,14 +83,15 @@ final class CrossSlotDriver {
     private func compute() {
         guard let run, let runner = service.executor.runner else { return end(with: .refused(.otherSlot)) }
         if let error = interruption { return end(with: .refused(error)) }
-        if run.isLarge { needsThread = true }
+        if run.isLarge || run.shouldWait && coordinator.crossSlot.hasThreadToWait { needsThread = true }
         if requests.count > 1, needsThread || run.shortage != nil { return separate() }
         if let reason = run.shortage { return end(with: .full(reason)) }
-        if !held.isEmpty { coordinator.crossSlot.noteRun() }
+        if !held.isEmpty, thread == nil { coordinator.crossSlot.noteRun() }
         guard needsThread else { return proceed(after: run.advance(with: runner, at: replicator.wallTime)) }
         isComputing = true
         coordinator.crossSlot.pollSoon()
-        pollThread()
+        // A run that was waiting goes on in the next turn. Its fetches from this node's own shards would never let this one end.
+        if thread == nil { pollThread() }
     }
 
     private func dropRun() {
@@ -108,9 +110,16 @@ final class CrossSlotDriver {
         if thread == nil, coordinator.crossSlot.hasFreeThread, let run, case let gate = Gate(),
             let runner = service.executor.runner?.makeRunner(behind: gate)
         {
-            thread = SlicedRun(behind: gate) { [time = replicator.wallTime] in run.advance(with: runner, at: time) }
+            let waiting: Gate? = run.shouldWait && coordinator.crossSlot.hasThreadToWait ? gate : nil
+            thread = SlicedRun(behind: gate) { [time = replicator.wallTime] in
+                run.advance(with: runner, at: time, waitingBehind: waiting)
+            }
         }
-        guard case .finished(let progress) = thread?.advance(by: service.settings.slice) else { return }
+        guard case .finished(let progress) = thread?.advance(by: service.settings.slice) else {
+            guard let misses = run?.takeAwaited() else { return }
+            isComputing = false
+            return proceed(after: .needs(misses))
+        }
         (thread, isComputing) = (nil, false)
         proceed(after: progress)
     }

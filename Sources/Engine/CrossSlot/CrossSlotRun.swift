@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 
 /// Computes one attempt of a cross-slot transaction, without I/O. Its operations run from their start on what has been fetched, again
-/// and again, until a run misses nothing.
+/// and again, until a run misses nothing. If the guesses find too little, the last run waits for each entry instead.
 ///
 /// One thread uses it at a time.
 package final class CrossSlotRun {
@@ -44,6 +44,8 @@ package final class CrossSlotRun {
     private static let fetchedBytesMax: Int = 2 << 30
     /// From this run on the time stands still, so that a script that makes keys of it comes to an end.
     private static let runsWithFreshTime: Int = 4
+    /// Waiting takes a thread and an interpreter, which cost more than a few short runs.
+    private static let poorGuessesMax: Int = 8
 
     private let operations: [Operation]
     private let firstSlots: [Slot]
@@ -53,7 +55,12 @@ package final class CrossSlotRun {
     private let view: CrossSlotView
     private var arrived: [(answer: FetchAnswer, fetch: SlotFetch, slot: Slot)] = []
     private var fetchedBytes: Int = 0
+    private var fetchedCount: Int = 0
     private var runs: Int = 0
+    /// Guesses that added less than a quarter to what had been fetched. There are only logarithmically many others.
+    private var poorGuesses: Int = 0
+    /// What a run on a thread is waiting for.
+    private var awaited: [Slot: SlotFetch]?
     private var now: Timestamp = Timestamp(milliseconds: 0)
 
     /// - Parameters:
@@ -75,11 +82,30 @@ package final class CrossSlotRun {
     package func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
         arrived.append((answer, fetch, slot))
         fetchedBytes += answer.bytes
+        fetchedCount += max(answer.items.count, 1)
         fetched.shortage = fetched.shortage ?? answer.shortage
         fetched.memoryRefusal = fetched.memoryRefusal ?? answer.memoryRefusal
     }
 
-    package func advance(with runner: any ProcedureRunner, at time: Timestamp) -> Progress {
+    /// True if starting again after each round of fetches would take quadratic time.
+    package var shouldWait: Bool { poorGuesses >= Self.poorGuessesMax }
+
+    /// Call this after each slice of a run that may wait. Its next slice must not begin before these entries have been added.
+    package func takeAwaited() -> [Slot: SlotFetch]? { awaited.take() }
+
+    private func wait(for misses: [Slot: SlotFetch], behind gate: Gate) -> Bool {
+        gate.pass {
+            awaited = misses
+            gate.endSlice()
+        }
+        guard let arrived = gate.pass({ exchange(&arrived, with: []) }) else { return false }
+        for (answer, fetch, slot) in arrived { fetched.add(answer, to: fetch, from: slot) }
+        return fetchedBytes <= Self.fetchedBytesMax
+    }
+
+    /// - Parameter gate: lets the run wait for what it misses.
+    package func advance(with runner: any ProcedureRunner, at time: Timestamp, waitingBehind gate: Gate? = nil) -> Progress {
+        view.awaitFetch = gate.map { gate in { [unowned self] in wait(for: $0, behind: gate) } }
         if runs < Self.runsWithFreshTime { now = time }
         runs += 1
         for (answer, fetch, slot) in exchange(&arrived, with: []) { fetched.add(answer, to: fetch, from: slot) }
@@ -89,7 +115,10 @@ package final class CrossSlotRun {
         guard fetchedBytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var answers: [WriteAnswer] = []
         for operation in operations where answers.last?.isApplied != false { answers.append(compute(operation, with: runner)) }
-        guard !isGuess else { return .needs(view.misses) }
+        guard !isGuess else {
+            if 4 * view.misses.values.reduce(0, { $0 + max($1.names.count, 1) }) < fetchedCount { poorGuesses += 1 }
+            return .needs(view.misses)
+        }
         guard !view.hasOverrun else { return .overran }
         if let last = answers.last, !last.isApplied { return refusal(last) }
         guard operations.contains(where: \.isWrite) else { return .ready(Plan(answers: answers, readSlots: view.readSlots)) }

@@ -2,12 +2,14 @@ import TorcBase
 import TorcModel
 
 /// Database 0 as one run of a cross-slot transaction sees it. An entry that has not been fetched reads as missing, and is noted. The run
-/// then goes on as a *guess*, only to find out what else it needs.
+/// then goes on as a *guess*, only to find out what else it needs. A run on a thread can wait for the entry instead.
 ///
 /// Invariant: `misses` is empty only if the run has seen every entry as its slot has it.
 package final class CrossSlotView: SlotView {
     /// Pages that a run uses of one collection before it is taken for a scan.
     private static let scanPagesMin: Int = 6
+    /// A scan that waits for its pages fetches all of them once it has used one page for this many of their bytes.
+    private static let bytesPerUsedPage: UInt64 = 128 << 10
 
     package private(set) lazy var draft: Draft = Draft { [unowned self] entry, _ in read(entry) }
     let fetched: FetchedSlots
@@ -16,6 +18,9 @@ package final class CrossSlotView: SlotView {
     private let policy: EvictionPolicy
     /// True if the commands only ask whether keys exist.
     var ignoresValues: Bool = false
+    /// Returns once the entries have been fetched, or with false if they never will be. Nil if the run cannot wait.
+    var awaitFetch: (([Slot: SlotFetch]) -> Bool)?
+    package private(set) lazy var scanner: CrossSlotScanner = CrossSlotScanner(self)
 
     private(set) var misses: [Slot: SlotFetch] = [:]
     private(set) var readSlots: Set<Slot> = []
@@ -35,14 +40,30 @@ package final class CrossSlotView: SlotView {
         draft.begin(FetchedSlots.draftVersion, in: FetchedSlots.draftSlot, at: now, notesEvents: notesEvents)
         (draft.scope, draws) = (.allSlots, 0)
         (misses, readSlots, usedPages, readAhead, hasOverrun, needsRoom) = ([:], [], [:], [], false, false)
+        scanner.begin()
     }
+
+    /// - Parameter noteMisses: notes what is needed.
+    /// - Returns: true if that has been fetched now. Otherwise the run goes on as a guess.
+    func fetch(_ noteMisses: () -> Void) -> Bool {
+        let wasGuess: Bool = draft.isGuess
+        noteMisses()
+        guard !wasGuess, awaitFetch?(misses) == true else { return false }
+        (misses, draft.isGuess) = ([:], false)
+        return true
+    }
+
+    func noteRead(_ slot: Slot) { readSlots.insert(slot) }
 
     // MARK: Reading
 
     private func read(_ entry: DraftEntry) {
         let name: [UInt8] = Array(entry.name)
         guard Space(of: name, in: draft.slot) == nil else { return read(page: entry, name) }
-        guard let item = fetched[name], !item.isElided || ignoresValues else { return miss(key: name, withValue: !ignoresValues) }
+        guard let item = fetched[name], !item.isElided || ignoresValues else {
+            if fetch({ miss(key: name, withValue: !ignoresValues) }) { read(entry) }
+            return
+        }
         readSlots.insert(fetched.slot(of: name))
         if let found = item.entry { draft.fill(entry, with: found) }
     }
@@ -52,9 +73,16 @@ package final class CrossSlotView: SlotView {
         if let item = fetched[name] {
             usedPages[alias, default: []].append(entry)
             if let found = item.entry { draft.fill(entry, with: found) }
-        } else if !collection.hasAllPages {
-            let location: FetchedSlots.Location = collection.location
-            miss(in: location.slot) { $0.names.append(location.id.name(ofPage: name, in: location.slot)) }
+        } else if !collection.hasAllPages, fetch({ miss(page: name, of: collection, usedPages[alias]?.count ?? 0) }) {
+            read(page: entry, name)
+        }
+    }
+
+    private func miss(page name: [UInt8], of collection: FetchedSlots.Collection, _ usedCount: Int) {
+        let location: FetchedSlots.Location = collection.location
+        miss(in: location.slot) { $0.names.append(location.id.name(ofPage: name, in: location.slot)) }
+        if awaitFetch != nil, usedCount >= Self.scanPagesMin, UInt64(usedCount) * Self.bytesPerUsedPage >= collection.pageBytes {
+            missAllPages(of: collection)
         }
     }
 
@@ -86,8 +114,7 @@ package final class CrossSlotView: SlotView {
     func pageNames(of id: CollectionID) -> [[UInt8]]? {
         let collection: FetchedSlots.Collection? = fetched.collection(id)
         if let collection, !collection.hasAllPages {
-            missAllPages(of: collection)
-            return nil
+            return fetch { missAllPages(of: collection) } ? pageNames(of: id) : nil
         }
         let prefix: [UInt8] = id.name(in: .pages, of: draft.slot)
         var names: [[UInt8]] = collection?.pageNames ?? []
@@ -113,13 +140,11 @@ package final class CrossSlotView: SlotView {
     package func names(withPrefix prefix: [UInt8], in _: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
         let slots: [Slot] = Slot(ofKeysWithPrefix: prefix).map { [$0] } ?? Array(Slot.all)
         guard let listing = fetched.listings[prefix], listing.completeSlots.count == slots.count else {
-            for slot in slots where fetched.listings[prefix]?.completeSlots.contains(slot) != true {
-                miss(in: slot) { $0.walk = .keys(prefix: prefix) }
-            }
-            return NamePage(names: [], next: nil)
+            guard fetch({ missKeys(withPrefix: prefix, in: slots) }) else { return NamePage(names: [], next: nil) }
+            return names(withPrefix: prefix, in: draft.slot, after: after, countMax: countMax)
         }
         readSlots.formUnion(slots)
-        var names: [[UInt8]] = listing.keys.filter {
+        var names: [[UInt8]] = listing.keys.values.joined().filter {
             $0.withUnsafeBytes { draft.existingEntry($0, in: draft.slot) }?.cell.pointee.state.isChanged != true
         }
         draft.forEachChanged { entry in
@@ -128,6 +153,12 @@ package final class CrossSlotView: SlotView {
         }
         // Slots answer in any order, and every run is to do the same.
         return NamePage(names: names.sorted { $0.lexicographicallyPrecedes($1) }, next: nil)
+    }
+
+    func missKeys(withPrefix prefix: [UInt8], in slots: some Sequence<Slot>) {
+        for slot in slots where fetched.listings[prefix]?.completeSlots.contains(slot) != true {
+            miss(in: slot) { $0.walk = .keys(prefix: prefix) }
+        }
     }
 
     private var allKeys: [[UInt8]] { names(withPrefix: [], in: draft.slot, after: nil, countMax: .max).names }

@@ -20,11 +20,13 @@ final class FetchedSlots {
         /// Under the alias.
         var pageNames: [[UInt8]] = []
         var hasAllPages: Bool = false
+        var pageBytes: UInt64 = 0
     }
 
     /// The keys with one prefix, as far as their slots have listed them.
     struct Listing {
-        var keys: [[UInt8]] = []
+        /// In bytewise order.
+        var keys: [Slot: [[UInt8]]] = [:]
         var completeSlots: Set<Slot> = []
     }
 
@@ -78,8 +80,10 @@ final class FetchedSlots {
             for page in answer.walked { add(page: page, from: slot) }
             if answer.after == nil, case let number = number(of: id, in: slot) { collections[number].hasAllPages = true }
         case .keys(let prefix):
-            listings[prefix, default: Listing()].keys += answer.walked.map(\.name)
-            if answer.after == nil { listings[prefix]?.completeSlots.insert(slot) }
+            if !answer.walked.isEmpty {
+                listings[prefix, default: Listing()].keys[slot, default: []] += answer.walked.map(\.name)
+            }
+            if answer.after == nil { listings[prefix, default: Listing()].completeSlots.insert(slot) }
         }
     }
 
@@ -90,6 +94,9 @@ final class FetchedSlots {
             // What has expired at its leader stays expired, whatever time the transaction goes by.
             let expiry: Timestamp? = entry.isExpired(at: time) ? Timestamp(milliseconds: 1) : entry.expiry
             return Entry(content ?? entry.content, version: entry.version, timestamp: entry.timestamp, expiry: expiry)
+        }
+        if let head = item.entry?.content.head, let id = head.id, case let number = number(of: id, in: slot) {
+            collections[number].pageBytes = head.pageBytes
         }
         items[key] = FetchAnswer.Item(name: key, entry: entry, isElided: item.isElided)
     }

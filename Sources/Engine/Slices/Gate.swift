@@ -20,6 +20,8 @@ package final class Gate: @unchecked Sendable {
         var wasUsed: Bool = false
         var isDone: Bool = false
         var isShut: Bool = false
+
+        var isSliceOver: Bool { isDone || passesLeft == 0 && isWaiting }
     }
 
     /// Only two threads use it, so a signal always wakes the other one.
@@ -44,6 +46,9 @@ package final class Gate: @unchecked Sendable {
         }
         return body()
     }
+
+    /// Within a pass: makes it the last of its slice, so that the loop goes on as soon as the command asks for another.
+    package func endSlice() { monitor.withLock { $0.passesLeft = 0 } }
 
     /// True once nobody wants the command's result any more.
     package var isAbandoned: Bool { monitor.withLock { $0.isShut } }
@@ -82,10 +87,10 @@ package final class Gate: @unchecked Sendable {
             guard monitor.withLock({ $0.isWaiting || $0.wasUsed }) else { break }
             let end: timespec = timespec.now.adding(duration)
             begin(passes: .max)
-            monitor.wait { !$0.isDone && timespec.now.isBefore(end) ? .wait(deadline: end) : .done(()) }
+            monitor.wait { !$0.isSliceOver && timespec.now.isBefore(end) ? .wait(deadline: end) : .done(()) }
         case .passes(let count):
             begin(passes: count)
-            monitor.wait { $0.isDone || $0.passesLeft == 0 && $0.isWaiting ? .done(()) : .wait(deadline: nil) }
+            monitor.wait { $0.isSliceOver ? .done(()) : .wait(deadline: nil) }
         }
         return monitor.wait { state in
             state.passesLeft = 0

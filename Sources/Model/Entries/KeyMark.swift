@@ -13,4 +13,6 @@ package struct KeyMark: Hashable, Sendable {
 
     /// - Parameter hash: of the key, 64 bits.
     package init(hash: UInt64) { rawValue = max(hash >> (64 - Self.bits), 1) }
+    package init(of key: [UInt8]) { self.init(hash: XXH3.hash(key)) }
+    package init(of key: UnsafeRawBufferPointer) { self.init(hash: XXH3.hash(key)) }
 }

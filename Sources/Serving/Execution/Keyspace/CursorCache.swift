@@ -70,8 +70,3 @@ package final class CursorCache {
         if let item, isLatest(item) { cursors[item.name] = nil }
     }
 }
-
-extension KeyMark {
-    package init(of key: [UInt8]) { self.init(hash: XXH3.hash(key)) }
-    init(of key: UnsafeRawBufferPointer) { self.init(hash: XXH3.hash(key)) }
-}
