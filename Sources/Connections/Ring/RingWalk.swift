@@ -34,6 +34,9 @@ package final class RingWalk {
     private var position: Position
     /// The pages requested ahead, by slot; nil while in flight.
     private var pages: [Int: Outcome?] = [:]
+    /// The slots that may have keys; nil for all.
+    private var candidates: SlotSet?
+    /// The next slot to ask.
     private var asked: Int
     private var window: Int
     private var isOver = false
@@ -55,7 +58,9 @@ package final class RingWalk {
         asked = self.position.slot
     }
 
-    package func begin() {
+    /// - Parameter emptySlots: were found without any key since the walk was asked for, and are passed over.
+    package func begin(skipping emptySlots: SlotSet? = nil) {
+        candidates = emptySlots?.complement
         askAhead()
         handlePages()
     }
@@ -81,7 +86,7 @@ package final class RingWalk {
         if let after {
             position.after = after
         } else {
-            position = Position(slot: position.slot + 1 < scope.slots.upperBound ? position.slot + 1 : Slot.count)
+            position = Position(slot: self.slot(after: position.slot))
         }
         let verdict: Verdict = onKeys(slot, keys, position)
         isPaused = verdict == .pause
@@ -98,15 +103,21 @@ package final class RingWalk {
     }
 
     private func askAhead() {
-        while !isOver, asked < scope.slots.upperBound, asked < position.slot + window {
-            asked += 1
-            if let slot = Slot(asked - 1), scope.includes(slot, for: asker) || asked - 1 == position.slot && position.after != nil
-            {
-                ask(asked - 1, after: asked - 1 == position.slot ? position.after : nil)
+        while !isOver, pages.count < window, let slot = Slot(asked) {
+            asked = self.slot(after: slot.index)
+            let after: [UInt8]? = slot.index == position.slot ? position.after : nil
+            if scope.includes(slot, for: asker) || after != nil {
+                ask(slot.index, after: after)
             } else {
-                pages[asked - 1] = .some(.answer(.keys([], after: nil, total: 0)))
+                pages[slot.index] = .some(.answer(.keys([], after: nil, total: 0)))
             }
         }
+    }
+
+    /// `Slot.count` at the end of the walk.
+    private func slot(after index: Int) -> Int {
+        guard index + 1 < scope.slots.upperBound else { return Slot.count }
+        return candidates.map { $0.first(from: index + 1)?.index ?? Slot.count } ?? index + 1
     }
 
     private func ask(_ number: Int, after: [UInt8]?) {

@@ -35,17 +35,10 @@ final class FlushJob: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
-        let spansSlots: Bool = scopes.contains { $0.slots.count > 1 }
-        var leaders: [Slot] = spansSlots ? conversation.redis.ring?.slotOfEachLeader.filter(conversation.walksOver) ?? [] : []
-        RequestWindow.run(size: .max) { [self] _, done in
-            guard let slot = leaders.popLast() else { return false }
-            ask(.query(.emptySlots), of: slot) { [self] outcome in
-                defer { done() }
-                guard case .answer(.slots(let words)) = outcome else { return noteFailure(outcome) }
-                emptySlots.formUnion(SlotSet(words: words) ?? SlotSet())
-            }
-            return true
-        } finish: { [self] in
+        guard scopes.contains(where: { $0.slots.count > 1 }) else { return deleteAllParts() }
+        EmptySlots.ask(for: conversation) { [self] empty, failure in
+            emptySlots = empty
+            if let failure { noteFailure(failure) }
             deleteAllParts()
         }
     }

@@ -29,7 +29,7 @@ final class KeysJob: RedisJob {
         walk.onKeys = { [weak self] _, names, _ in self?.take(names, of: database) ?? .stop }
         walk.onEnd = { [weak self] in self?.end($0) }
         self.walk = walk
-        walk.begin()
+        EmptySlots.begin(walk, for: conversation, ifSparse: true)
     }
 
     func cancel() { timer.take()?.close() }

@@ -50,7 +50,9 @@ final class ScanJob: RedisJob {
             window: conversation.redis.slots(with: request.count))
         walk.onKeys = { [self] in take($1.map(database.key), $2, of: $0) }
         walk.onEnd = { [self] in end($0) }
-        walk.begin()
+        // A gateway holds no slot, and cannot tell.
+        let isSparse: Bool = (conversation.redis.ring?.counts).map { $0.keys < UInt64($0.held / 4) } == true
+        EmptySlots.begin(walk, for: conversation, ifSparse: isSparse)
     }
 
     private func take(_ found: [[UInt8]], _ next: RingWalk.Position, of slot: Slot) -> RingWalk.Verdict {
