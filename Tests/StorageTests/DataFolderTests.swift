@@ -87,11 +87,11 @@ final class DataFolderTests: XCTestCase {
 
     func test_open_newerFormat_isRefusedWhateverElseItSays() throws {
         let base = try TemporaryFolder()
-        try "format 17\nnovelty x\nnode server1\n".write(
+        try "format 18\nnovelty x\nnode server1\n".write(
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 17; this torc-node reads 16: use a newer torc-node")
+            "data folder \(base.path) has format 18; this torc-node reads 17: use a newer torc-node")
     }
 
     func test_open_earlierFormats_keepTheirLayout_andBecome13() throws {
@@ -118,7 +118,7 @@ final class DataFolderTests: XCTestCase {
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 1; this torc-node reads 16: "
+            "data folder \(base.path) has format 1; this torc-node reads 17: "
                 + "use the torc-node that made it, or give an empty -data")
     }
 

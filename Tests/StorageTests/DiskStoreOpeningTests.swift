@@ -49,9 +49,9 @@ final class DiskStoreOpeningTests: XCTestCase {
         let base = try TemporaryFolder()
         let path = base.file("db")
         try open(path).close()
-        try change(path, [.put(.meta, key: StorageKey.format, value: [17, 0, 0, 0])])
+        try change(path, [.put(.meta, key: StorageKey.format, value: [18, 0, 0, 0])])
         XCTAssertEqual(
-            refusal(path), "the database \(path)/db has format 17; this torc-node reads 16: use a newer torc-node")
+            refusal(path), "the database \(path)/db has format 18; this torc-node reads 17: use a newer torc-node")
         try change(path, [.put(.meta, key: StorageKey.format, value: [2])])
         XCTAssertTrue(refusal(path).hasPrefix("damaged data in \(path)/db: the format"))
     }
@@ -63,7 +63,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         try change(path, [.put(.meta, key: StorageKey.format, value: [1, 0, 0, 0])])
         XCTAssertEqual(
             refusal(path),
-            "the database \(path)/db has format 1; this torc-node reads 16: "
+            "the database \(path)/db has format 1; this torc-node reads 17: "
                 + "use the torc-node that made it, or start with an empty data folder")
     }
 
