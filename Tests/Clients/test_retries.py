@@ -37,9 +37,10 @@ def pipeline(address, lines, timeout=20):
     finally: link.close()
 
 
-def go_redis_pipeline(address, lines):
+def go_redis_pipeline(address, lines, order=None):
+    setup = [f'CLIENT PIPELINE-ORDER {order}'] if order else []
     for _ in range(4):
-        replies = pipeline(address, lines, GO_REDIS_TIMEOUT)
+        replies = pipeline(address, setup + lines, GO_REDIS_TIMEOUT)[len(setup):]
         if not replies[0].startswith(GO_REDIS_RETRIES) and replies[-1] not in (CLOSED, SILENT): break
     return replies
 
@@ -63,9 +64,15 @@ class PartialOutage(unittest.TestCase):
     def value(self, key): return self.node.ask('GET', key)[1]
 
     def test_go_redis_does_not_repeat_a_pipeline(self):
-        replies = go_redis_pipeline(self.node.address, [f'INCR {self.dead}', f'INCR {self.live}go'])
+        replies = go_redis_pipeline(self.node.address, [f'INCR {self.dead}', f'INCR {self.live}go'], 'per-key')
         self.assertEqual(self.value(f'{self.live}go'), b'1')
         self.assertRegex(replies[0], b'^-UNAVAILABLE .*; nothing was done\r\n$')
+
+    def test_nor_one_in_strict_order_whose_later_commands_have_waited_out_the_deadline(self):
+        replies = go_redis_pipeline(self.node.address, [f'INCR {self.live}strict', f'INCR {self.dead}', f'INCR {self.live}strict'], 'strict')
+        self.assertEqual(self.value(f'{self.live}strict'), b'1')
+        self.assertRegex(replies[1], b'^-UNAVAILABLE .*; nothing was done\r\n$')
+        self.assertIn(b'an earlier command of this pipeline timed out', replies[2])
 
     def test_a_long_pipeline_is_answered_before_go_redis_gives_up(self):
         # A PUBLISH waits for the commands before it, so each INCR would get a deadline of its own.
