@@ -179,7 +179,9 @@ class UnderFaults(unittest.TestCase):
 
         def write(node):
             with contextlib.closing(Link(node.address)) as link:
-                replies = pipeline(link, [('incr', key) for key in KEYS])
+                try: replies = pipeline(link, [('incr', key) for key in KEYS])
+                except OSError: replies = []
+            replies = [*replies, *[b''] * (len(KEYS) - len(replies))]
             # A pipeline that is declined goes command by command, and any of them may fail.
             for key, reply in zip(KEYS, replies, strict=True):
                 if reply.startswith(b':'): acknowledged.append(key)
@@ -192,10 +194,9 @@ class UnderFaults(unittest.TestCase):
                 self.assertEqual(sum(int(value or 0) for value in client.mget(f'account:{index}' for index in range(8))), 0)
 
         def at(node, step):
+            """A refused connection has sent nothing, so it leaves no doubt."""
             try: step(node)
-            except (OSError, ValueError):
-                if step is write: in_doubt.extend(KEYS)
-                time.sleep(0.01)
+            except OSError: time.sleep(0.01)
 
         steps = [lambda node=node, step=step: at(node, step) for node in ring.nodes[1:4] for step in (write, transfer)]
         with repeating(*steps) as await_rounds:
