@@ -249,6 +249,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case spareNeededMembers = "spare-needed-members"
     case ignoreShrunkShards = "ignore-shrunk-shards"
     case replayAnyLogWhileFull = "replay-any-log-while-full"
+    case compareForPendingWrites = "compare-for-pending-writes"
 
     // Gateways
     case confirmByGateways = "confirm-by-gateways"

@@ -87,8 +87,13 @@ package final class Capacity: ReplicationPart {
     func hasSpace(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }
 
     /// Whether `member` should get these entries of a log. A comparison needs less space, since it skips what was deleted again.
+    ///
+    /// Only committed entries count. A comparison cannot replace pending ones, and a member that has all committed entries may be one
+    /// of their majority, so its copy must stay whole.
     func hasSpace(_ member: Member, forLogOf replica: Replica, after start: Version) -> Bool {
-        hasSpace(member) || !replica.log.exceeds(2 * settings.catchUpBytesMax, after: start) || has(.replayAnyLogWhileFull)
+        guard !hasSpace(member), !has(.replayAnyLogWhileFull) else { return true }
+        let end: Version = has(.compareForPendingWrites) ? replica.log.position : replica.log.commit
+        return !replica.log.exceeds(2 * settings.catchUpBytesMax, after: start, through: end)
     }
 
     func isPostponed(_ shard: ShardID) -> Bool { postponed.contains(shard) }

@@ -114,7 +114,8 @@ extension Replicator {
         // Resend from its position, since it may have dropped entries while incomplete. A member that is far behind sees a gap in the
         // next commit notice, and fetches the rest at its own pace. One that has all committed entries would get no such notice.
         let isFar: Bool =
-            state.position < replica.log.commit && replica.log.exceeds(settings.catchUpBytesMax, after: state.position)
+            state.position < replica.log.commit
+            && replica.log.exceeds(settings.catchUpBytesMax, after: state.position, through: replica.log.position)
         flow.sent = replica.log.reaches(state.position) && !isFar ? state.position : replica.log.position
         flow.start = flow.sent ?? .zero
         flow.knows(base: base, isAllForgotten: replica.log.isEmpty)

@@ -59,10 +59,11 @@ package struct ShardLog: ~Copyable {
     /// The entries beyond `version`.
     package func entries(after version: Version) -> ArraySlice<LogEntry> { slice(index(after: version)..<entries.count) }
 
-    /// Whether the entries beyond `version` take more than `bytes`, not counting the last one.
-    func exceeds(_ bytes: Int, after version: Version) -> Bool {
+    /// Whether the entries in (`version`, `end`] take more than `bytes`, not counting the last one.
+    func exceeds(_ bytes: Int, after version: Version, through end: Version) -> Bool {
+        guard version < end else { return false }
         var left: Int = bytes
-        for index in (index(after: version)..<entries.count).dropLast() {
+        for index in (index(after: version)..<index(after: end)).dropLast() {
             left -= entries[index].size
             if left < 0 { return true }
         }

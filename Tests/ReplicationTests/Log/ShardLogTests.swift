@@ -30,6 +30,13 @@ final class ShardLogTests: XCTestCase {
         XCTAssertEqual(log.pendingCount, 3)
     }
 
+    func test_exceeds_countsOnlyTheEntriesInItsRange() {
+        let (log, size) = (log(9), entry(1, 1).size)
+        XCTAssertTrue(log.exceeds(size, after: version(1, 2), through: version(1, 5)))
+        XCTAssertFalse(log.exceeds(size, after: version(1, 2), through: version(1, 4)))
+        XCTAssertFalse(log.exceeds(0, after: version(1, 6), through: version(1, 4)))
+    }
+
     func test_advanceCommit_returnsEachEntryOnceAndNeverBeyondThePosition() {
         var log = log(3)
         XCTAssertEqual(log.advanceCommit(to: version(1, 2)).map { log[$0].version.sequence }, [1, 2])
