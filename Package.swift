@@ -163,7 +163,9 @@ let package = Package(
         tool("TorcHistory", on: ["TorcBase"]),
         tool(
             "TorcSimulator",
-            on: ["TorcProcedures", "TorcHistory", "TorcCluster", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase"]),
+            on: [
+                "TorcProcedures", "TorcRedis", "TorcHistory", "TorcCluster", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase",
+            ]),
         layer(
             "TorcBench",
             on: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto", "TorcFlags"]),
@@ -205,7 +207,7 @@ let package = Package(
         tests("CommandsTests", of: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcModel"]),
         tests(
             "ProceduresTests",
-            of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcModel"]),
+            of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcModel"]),
         tests("MembershipTests", of: ["TorcTestSupport", "TorcMembership", "TorcModel", "TorcBase"]),
         tests("ControlTests", of: ["TorcControl", "TorcModel", "TorcBase"]),
         tests("CoordinationTests", of: ["TorcCoordination", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),

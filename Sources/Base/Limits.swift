@@ -79,7 +79,7 @@ package enum Limits {
     package static let rememberedReplyBytesMax = 256
     /// Such entries of one slot; then `busy`.
     package static let keptReplyBytesPerSlotMax = 512 * 1024 * 1024
-    /// What one relocation takes elsewhere, where a key counts as `relocationBytesPerKey` at least: its slots wait meanwhile.
+    /// What SWAPDB, MOVE or COPY takes to other shards. In a relocation a key counts as `relocationBytesPerKey` at least.
     package static let relocationBytesMax = 1024 * 1024 * 1024
     package static let relocationBytesPerKey = 4096
     /// Request ids that a slot remembers however old they are.

@@ -22,14 +22,11 @@ package protocol ProcedureRunner: AnyObject {
     /// - Returns: how many it has removed; nil if the hash is damaged, and then nothing has changed.
     func removeExpiredFields(of entry: DraftEntry, in draft: Draft, countMax: Int) -> Int?
 
-    /// The names of the keys that the procedure's commands and scripts declare.
-    func declaredNames(of procedure: Procedure) -> [[UInt8]]
+    /// The keys that the procedure's commands and scripts declare.
+    func declaredKeys(of procedure: Procedure, in layout: DatabaseLayout) -> [(key: [UInt8], database: Database)]
 
     /// The procedure's commands as a bundle; nil if one of them needs keys of several slots together.
     func bundle(of procedure: Procedure) -> CommandBundle?
-
-    /// True if the procedure's commands only ask whether keys exist, or delete them.
-    func ignoresValues(_ procedure: Procedure) -> Bool
 }
 
 package struct CommandResult {

@@ -21,13 +21,13 @@ package protocol SlotView: AnyObject {
     /// database 0 finds only its keys.
     /// - Parameter after: nil to start at the first name.
     func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage
-    /// In a shard of several slots: the lowest from that index on that may have keys of the sharded database 0.
-    func slotWithKeys(from start: Int) -> Slot?
+    /// In a shard of several slots: the lowest from that index on that may have keys of the sharded database 0 with a prefix.
+    func slotWithKeys(from start: Int, withPrefix prefix: [UInt8]) -> Slot?
     /// Remembers where a SCAN stopped, for cursors inside and outside of procedures.
     /// - Returns: nil if the name's mark already stands for another name.
     func mark(of name: [UInt8], in slot: Slot) -> KeyMark?
     /// The name at which a SCAN stopped, or nil if this node does not remember it.
-    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]?
+    func resume(at mark: KeyMark, in slot: Slot, withPrefix prefix: [UInt8]) -> [UInt8]?
     /// The shard's databases that may have keys.
     func occupiedDatabases() -> Set<Database>
     func keyCount(of database: Database) -> Int

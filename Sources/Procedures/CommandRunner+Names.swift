@@ -2,19 +2,23 @@ import TorcModel
 import TorcRedis
 
 extension CommandRunner {
-    package func declaredNames(of procedure: Procedure) -> [[UInt8]] {
-        procedure.commands.flatMap { command -> [[UInt8]] in
+    package func declaredKeys(of procedure: Procedure, in layout: DatabaseLayout) -> [(key: [UInt8], database: Database)] {
+        var (keys, database): ([(key: [UInt8], database: Database)], Database) = ([], procedure.database)
+        for command in procedure.commands {
             // Only a peer can send a command that does not fit its entry in the table.
             guard let info = CommandTable.find(command.slice(0)), !info.isContainer, info.accepts(count: command.count) else {
-                return []
+                continue
             }
-            return info.keys(of: command).map(procedure.database.name)
+            if case .session(.select) = info.kind {
+                database = (try? layout.resolve(command.database(1))) ?? database
+            } else if let relocation = info.relocation(of: command, in: database) {
+                keys += relocation.resolved(in: layout).places.map { ($0.key, $0.database) }
+            } else {
+                keys += info.keys(of: command).map { ($0, database) }
+            }
         }
+        return keys
     }
 
     package func bundle(of procedure: Procedure) -> CommandBundle? { CommandBundle(procedure) }
-
-    package func ignoresValues(_ procedure: Procedure) -> Bool {
-        procedure.commands.allSatisfy { CommandTable.find($0.slice(0))?.ignoresValues == true }
-    }
 }

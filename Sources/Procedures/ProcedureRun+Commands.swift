@@ -12,15 +12,15 @@ extension ProcedureRun {
         switch info.kind {
         case .data: try handle(info)
         case .node(let kind) where kind.isOfDatabase: try carryOut(onKeyspace: kind, RESPCommand(words))
-        case .node(.flushAll) where draft.spansRing: try flushAll(RESPCommand(words))
+        case .node(.flushAll): try flushAll(RESPCommand(words))
         case .session(.ping) where words.count > 2: throw .arity("ping")
         case .session(.ping) where words.count == 1: context.reply.simple("PONG")
         case .session(.ping), .session(.echo): context.reply.bulk(words[1])
         case .session(.time): context.reply.time(now)
         case .session(.select):
             if case let other = try context.command.database(1), other.number != database.number {
-                try context.enter(other)
-                context.database = other
+                guard view != nil else { return neededSlot = database.slot(of: []) }
+                context.database = try context.enter(other)
             }
             context.reply.ok()
         case .session(.command): try CommandCommand.write(context.command, to: &context.reply)

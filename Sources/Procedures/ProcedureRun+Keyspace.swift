@@ -23,11 +23,11 @@ extension ProcedureRun {
         let prefix: [UInt8] = Self.literalPrefix(of: request.pattern ?? [])
         guard let view = try view(ofKeysFrom: prefix) else { return }
         if request.count > 4 * Context.pageCount, leaveLoop() { throw RedisFault(.procedureTooSlow) }
-        if let view = view as? CrossSlotView { return try scan(request, withPrefix: prefix, by: view.scanner) }
         let spansSlots: Bool = draft.spansRing && database == .zero && Slot(ofKeysWithPrefix: prefix) == nil
         var next: Slot? = context.slot(of: database, withPrefix: prefix, from: spansSlots ? request.cursor.slot : 0)
         var after: [UInt8]? = next.flatMap { slot in
-            spansSlots && slot.index != request.cursor.slot ? nil : request.cursor.mark.flatMap { view.resume(at: $0, in: slot) }
+            spansSlots && slot.index != request.cursor.slot
+                ? nil : request.cursor.mark.flatMap { view.resume(at: $0, in: slot, withPrefix: database.name(of: prefix)) }
         }
         var (keys, visited, mark): ([[UInt8]], Int, KeyMark?) = ([], 0, nil)
         while let slot = next, mark == nil, after != nil || visited < request.count {
@@ -41,22 +41,8 @@ extension ProcedureRun {
             mark = after.flatMap { view.mark(of: $0, in: slot) }
             if after == nil { next = context.slot(of: database, withPrefix: prefix, from: slot.index + 1) }
         }
-        writePage(keys, next: next.map { ScanCursor(slot: $0.index, mark: mark) })
-    }
-
-    private func scan(_ request: ScanRequest, withPrefix prefix: [UInt8], by scanner: CrossSlotScanner) throws(RedisFault) {
-        let cursor: CrossSlotScanner.Cursor = CrossSlotScanner.Cursor(slot: request.cursor.slot, mark: request.cursor.mark)
-        let (names, next): ([[UInt8]], CrossSlotScanner.Cursor?) = scanner.page(
-            withPrefix: prefix, at: cursor, count: request.count)
-        let slotCount: Int = max((next?.slot ?? Slot.count) - cursor.slot, 0)
-        guard !isLate(after: 16 + slotCount + 8 * names.count) else { throw RedisFault(.procedureTooSlow) }
-        writePage(
-            names.filter { matches($0, in: draft.slot, request) }, next: next.map { ScanCursor(slot: $0.slot, mark: $0.mark) })
-    }
-
-    private func writePage(_ keys: [[UInt8]], next: ScanCursor?) {
         context.reply.array(2)
-        context.reply.bulk(String(next?.rawValue ?? 0))
+        context.reply.bulk(String(next.map { ScanCursor(slot: $0.index, mark: mark).rawValue } ?? 0))
         context.reply.bulks(keys)
     }
 
@@ -83,39 +69,37 @@ extension ProcedureRun {
     private func flush(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
         guard try view(ofKeysFrom: []) != nil else { return }
-        guard database == .zero, !draft.spansRing else {
-            draft.flush(database)
-            return context.reply.ok()
-        }
-        // A transaction across shards has no marker.
-        try context.forEachPage(of: database, withPrefix: []) { names, slot in
-            for name in names { context.delete(draft.events == nil ? draft.unread(name, in: slot) : draft.entry(name, in: slot)) }
-        }
+        try flush([database])
         context.reply.ok()
     }
 
-    /// True if the command has failed because it was sent to a ring of one shard, which has split since. The commands after a SELECT
-    /// must not run in the wrong database, and a plain SCAN must not become a transaction on all slots.
-    func hasOutlivedOneShard(_ command: RESPCommand, _ fault: RedisFault, isAlone: Bool) -> Bool {
-        guard view != nil, !draft.spansRing, let info = CommandTable.find(command) else { return false }
-        return switch info.kind {
-        case .session(.select): fault == .otherDatabase
-        case .node(.flushAll): true
-        case .node(let kind): isAlone && kind.isOfDatabase && fault == .crossSlot
-        case .data: isAlone && fault == .otherDatabase
-        default: false
-        }
+    private func flush(_ databases: [Database]) throws(RedisFault) {
+        guard draft.scope == .allSlots else { return databases.forEach(draft.flush) }
+        // A transaction across shards has no marker.
+        for (name, slot) in try databases.map(context.allNames).joined() { draft.remove(draft.unread(name, in: slot)) }
     }
 
-    /// In a ring of one shard.
+    /// True if a command that stands alone has failed because it was sent to a ring of one shard, which has split since. A plain SCAN
+    /// or FLUSHALL must not become a transaction on all slots.
+    func hasOutlivedOneShard(_ command: RESPCommand, _ fault: RedisFault) -> Bool {
+        guard view != nil, !draft.spansRing, fault == .crossSlot, case .node(let kind)? = CommandTable.find(command)?.kind else {
+            return false
+        }
+        return kind.isOfDatabase || kind == .flushAll
+    }
+
     func flushAll(_ command: RESPCommand) throws(RedisFault) {
         guard NodeCommand.isFlush(command) else { throw .syntax }
-        guard let view else { return }
-        let all: [Database] = [.zero] + Database.others.filter { $0.slot.map(draft.holds) == true }
+        guard let view else { return neededSlot = database.slot(of: []) }
+        guard draft.spansRing else {
+            context.leaveSlot()
+            throw .crossSlot
+        }
+        let all: [Database] = [draft.layout.zero] + Database.others.filter { $0.slot.map(draft.holds) == true }
         for database in all { try context.enter(database) }
         // One database is flushed in any case, since clients that cache keys expect to hear of every flush.
         let occupied: Set<Database> = view.occupiedDatabases().union([database])
-        for database in all where occupied.contains(database) { draft.flush(database) }
+        try flush(all.filter(occupied.contains))
         context.reply.ok()
     }
 
@@ -126,10 +110,11 @@ extension ProcedureRun {
         let slot: Slot? = database.slot ?? Slot(ofKeysWithPrefix: prefix)
         if view == nil {
             neededSlot = slot ?? Slot(key: [])
-        } else if slot.map(draft.holds) != true, slot != nil || !draft.spansRing, draft.scope != .allSlots {
+        } else if slot.map(draft.holds) != true, slot != nil || !draft.spansRing {
             context.leaveSlot()
             throw .crossSlot
         }
+        try context.requireListing(of: database)
         return view
     }
 

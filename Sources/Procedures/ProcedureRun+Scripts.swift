@@ -48,7 +48,7 @@ extension ProcedureRun {
                 throw .tooLong
             }
             let info = try info(of: words)
-            guard info.isForScripts || draft.spansRing && info.usesOtherDatabases else { throw .notForScripts }
+            guard info.isForScripts || info.usesOtherDatabases else { throw .notForScripts }
             if let rights { try check(words, by: rights) }
             guard script.mayWrite || !info.isWrite && !info.publishes else {
                 throw RedisFault("ERR Write commands are not allowed from read-only scripts.")

@@ -106,7 +106,7 @@ final class ProcedureRun {
     private func isLate() -> Bool {
         guard !isPiece else { return false }
         looks += 1
-        if draft.isGuess { limitGuess() }
+        if draft.isGuess, script != nil { limitGuess() }
         if let clock = runner.clock { share.look(at: clock()) } else if runner.gate?.isAbandoned == true { share.useUp() }
         return share.isUsedUp
     }
@@ -144,7 +144,6 @@ final class ProcedureRun {
         for command in procedure.commands where neededSlot == nil && reply.bytes.count <= Limits.replyBytesMax {
             draft.settle()
             let end = run(command, of: procedure, &scripts, from: draft.mark())
-            if let fault = end.fault, hasOutlivedOneShard(command, fault, isAlone: false) { throw .ringHasSplit }
             guard !isLate(after: Self.stepsPerCommand) else { throw overrun() }
             // Redis would have done it, and what follows may count on that.
             if let limit = end.fault?.limit { throw limit }
@@ -171,7 +170,7 @@ final class ProcedureRun {
             let start = (draft: draft.mark(), reply: reply.bytes.count)
             share = TimeShare()
             let end = run(command, of: procedure, &scripts, from: start.draft)
-            if index == 0, let fault = end.fault, hasOutlivedOneShard(command, fault, isAlone: true) { throw .ringHasSplit }
+            if index == 0, let fault = end.fault, hasOutlivedOneShard(command, fault) { throw .ringHasSplit }
             if share.isUsedUp, index == 0 || hasYielded { throw overrun() }
             // By itself it may wait, has pieces, and all the room that there is.
             let isCramped =

@@ -22,7 +22,7 @@ extension RedisConversation {
         return withUnsafeTemporaryAllocation(of: RequestView.self, capacity: LookAhead.countMax) { requests in
             withUnsafeTemporaryAllocation(of: Found.self, capacity: LookAhead.countMax) { found in
                 var (count, size): (Int, Int) = (0, 0)
-                let keepsToSlot: Bool = !session.isInOneLog && isStrict
+                let keepsToSlot: Bool = isStrict
                 func isSeries() -> Bool {
                     areBetterAsSeries(
                         UnsafeBufferPointer(rebasing: requests[..<count]), size: size, isOnStrings: found[0].isOnStrings)
@@ -35,6 +35,10 @@ extension RedisConversation {
                         return false
                     }
                     if keepsToSlot, count > 0, request.slot != order.openSlot || !info.keepsToItsSlot { return false }
+                    // Nothing may pass a script, so the commands behind one go with it, as a series.
+                    if keepsToSlot, session.isInOneLog, !info.kind.isData, size + resp.count < reader.pendingBytes {
+                        return false
+                    }
                     requests.initializeElement(at: count, to: request)
                     found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
                     (count, size) = (count + 1, size + resp.count)

@@ -17,6 +17,8 @@ package final class ShardService {
     package var usesLevelSix: Bool
     /// Why the ring cannot yet do what needs that level; nil if it can.
     package var obstacle: (FeatureLevel) -> String? = { _ in nil }
+    /// The same for requests of level six that store nothing, so that the ring need not record the level.
+    package var obstacleToNewRequests: () -> String? = { nil }
 
     package let lockTable: LockTable = LockTable()
     package let admission: Admission

@@ -220,15 +220,16 @@ class Maker:
             elif kind < 11: self.add(b'SELECT', *p.bent([number()]), link=link)
             elif kind < 13: self.add(b'MOVE', *p.bent([p.key(), number()]), link=link)
             elif kind < 15: self.add(b'COPY', p.key(), p.key(), b'DB', number(), *p.options(b'REPLACE', most=1), link=link)
-            elif kind < 16: self.add(b'SWAPDB', number(others), number(others), link=link)  # database 0 takes too long here
+            elif kind < 16: self.add(b'SWAPDB', number(), number(others), link=link)
             elif kind < 17: self.add(p.one([b'FLUSHDB', b'FLUSHDB', b'FLUSHALL', b'RESET']), link=link)
             elif kind < 18: self.add(b'DBSIZE', link=link)
             else:
-                # The keys of a transaction are of one database: it selects before them, or after them.
                 self.add(b'MULTI', link=link)
-                if p.chance(0.7): self.add(b'SELECT', number(), link=link)
-                for _ in range(p.random.randint(0, 3)): self.tagged(table, link)
-                if p.chance(0.4): self.add(b'SELECT', number(), link=link)
+                for _ in range(p.random.randint(0, 5)):
+                    if p.chance(0.4): self.add(b'SELECT', number(), link=link)
+                    elif p.chance(0.7): self.tagged(table, link)
+                    else: self.add(*p.one([[b'MOVE', p.key(), number()], [b'SWAPDB', number(), number()], [b'FLUSHDB'], [b'DBSIZE'],
+                                           [b'COPY', p.key(), p.key(), b'DB', number()], [b'FLUSHALL']]), link=link)
                 self.add(p.one([b'EXEC'] * 4 + [b'DISCARD']), link=link)
         for database in (0, *others):
             self.add(b'SELECT', database)

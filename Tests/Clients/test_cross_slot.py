@@ -76,6 +76,15 @@ class Replies(OnSharedRing):
             ('rename', 'a', 'd'), ('get', 'd'), ('rpush', 'list', *[value[n:n + 9000] for n in range(300)]),
             ('multi',), ('lrange', 'list', 0, -1), ('append', 'b', 'x'), ('exec',), ('del', 'b', 'c', 'd', 'missing'), ('dbsize',))
 
+    def test_long_strings_are_replaced_or_kept_without_being_read(self):
+        long = b'x' * 100_000
+        replacing = [('rename', 'small', 'long'), ('renamenx', 'small', 'long'), ('msetnx', 'long', 1, 'new', 2), ('copy', 'small', 'long'),
+                     ('sunionstore', 'long', 'set'), ('sinterstore', 'long', 'set', 'none'), ('zunionstore', 'long', 1, 'set'),
+                     ('sort', 'set', 'store', 'long'), ('bitop', 'not', 'long', 'small'), ('exists', 'long', 'small'), ('del', 'long', 'small')]
+        self.agree(*[step for command in replacing for step in (
+            ('set', 'long', long, 'ex', 1000), ('set', 'small', 1), ('sadd', 'set', 1, 2), ('multi',), ('rename', 'set', 'set'), ('sort', 'set'), command,
+            ('type', 'long'), ('strlen', 'long'), ('persist', 'long'), ('exec',), ('dbsize',))])
+
     def test_sort_finds_its_weights_and_fields_in_any_slot(self):
         self.agree(
             ('rpush', 'ids', *range(200)), *[('set', f'weight:{n}', n * 37 % 200) for n in range(200)],

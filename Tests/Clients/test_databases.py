@@ -79,11 +79,9 @@ class Databases(unittest.TestCase):
             pipe.move('{db1}1', 9).select(2).flushdb().execute()
         for node in nodes: self.assertEqual(keyspace(node), keyspace(oracle))
 
-    @unittest.skipUnless(targets.is_torc(), 'Redis does it')
-    def test_a_transaction_on_two_databases_of_a_sharded_ring_is_refused_and_does_nothing(self):
+    def test_a_transaction_writes_to_two_databases_of_a_sharded_ring(self):
         def client(database): return self.enterContext(redis.Redis(*targets.sharded_addresses()[0], db=database))
         for first, second in ((1, 2), (0, 1), (1, 0)):
             with self.subTest(first=first, second=second):
-                pipe = client(first).pipeline().set('a', 1).select(second).set('a', 2)
-                self.assertRaisesRegex(redis.ResponseError, 'database', pipe.execute)
-                self.assertEqual([client(database).get('a') for database in (first, second)], [None, None])
+                client(first).pipeline().set('a', 1).select(second).set('a', 2).execute()
+                self.assertEqual([client(database).getdel('a') for database in (first, second)], [b'1', b'2'])

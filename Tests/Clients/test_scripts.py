@@ -39,14 +39,6 @@ class Scripts(unittest.TestCase):
                 for client in (self.client(0), self.client(1)):
                     self.assertEqual((client.eval(text, len(keys), *keys), client.delete('here', 'there')), (b'OK', 2))
 
-    def test_a_script_on_two_databases_of_a_sharded_ring_is_refused_and_does_nothing(self):
-        address = targets.sharded_addresses()[0]
-        for other in ("redis.call('SELECT', 2) redis.call('SET', 'two', 1)", "redis.call('MOVE', 'two', 2)",
-                      "redis.call('COPY', 'two', 'two', 'DB', 2)"):
-            with self.subTest(other):
-                self.assertRaises(redis.ResponseError, self.client(1, address).eval, f"redis.call('SET', 'two', 1) {other}", 0)
-                self.assertEqual([self.client(database, address).exists('two') for database in (1, 2)], [0, 0])
-
     def test_what_a_script_publishes_leaves_although_its_client_is_gone(self):
         ring = targets.ring()
         watcher, caller = (self.client(1, ring.nodes[0].address) for _ in range(2))

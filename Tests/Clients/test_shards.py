@@ -11,9 +11,11 @@ import unittest
 
 import redis
 
+import reshaping
 import settings
 from cuts import CuttableRing
 from processes import Node, Ring, until
+from test_differential import compare
 from test_single_database import torc
 
 ACCOUNTS: list[str] = [f"account{number}" for number in range(8)]
@@ -194,6 +196,19 @@ class Growing(Base):
         self.await_shards(3)
         self.assertIn("UNPIN some", torc(first, "STATUS")[1])
         self.assert_keys_are_there()
+
+
+class Comparing(unittest.TestCase):
+    def test_random_pipelines_have_the_replies_of_redis_while_the_ring_splits_and_merges(self) -> None:
+        """A merge takes over a minute, so only the long run has any."""
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3)))
+        addresses = [node.address for node in ring.nodes]
+        compare(self, addresses, 10)
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            for change in settings.amount([reshaping.split_often], [reshaping.split_often, reshaping.shrink, reshaping.split_often]):
+                changing = pool.submit(change, ring)
+                compare(self, addresses, 1_000_000, changing.done)
+                changing.result()
 
 
 class Converting(Base):

@@ -193,7 +193,7 @@ class Invalidations(Case):
             for line in ('MSET {x}a 1 {y}a 1', 'RENAME {x}a {y}b', 'MOVE {y}b 1', 'DEL {x}a {y}a', 'SELECT 1', 'DEL {y}b'): reader.ask(line)
             self.assertEqual(self.dropped_in_two_slots(reader, writer), set())
 
-    def test_noloop_tells_of_others_writes_that_share_a_commit(self):
+    def test_noloop_tells_of_exactly_the_others_writes_when_all_write_at_once(self):
         address = targets.addresses()[0]
         writer = self.client(address, 0)
         readers = [self.client(address, 0, 'CLIENT TRACKING on BCAST NOLOOP PREFIX {x} PREFIX {y}') for _ in range(8)]
@@ -203,7 +203,8 @@ class Invalidations(Case):
             for reader in readers:
                 while reader.read() is None: pass
             for reader, own in zip(readers, keys, strict=True):
-                self.assertGreaterEqual(self.dropped_in_two_slots(reader, writer), set(itertools.chain(*keys)) - set(own))
+                dropped = {key for key in self.dropped_in_two_slots(reader, writer) if 'marker' not in key}
+                self.assertEqual(dropped, set(itertools.chain(*keys)) - set(own))
 
     def test_redirect_reaches_a_resp2_subscriber_and_reports_its_loss(self):
         address, key = targets.addresses()[1], fresh()

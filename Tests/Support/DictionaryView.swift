@@ -46,9 +46,9 @@ package final class DictionaryView: SlotView {
         NamePage(names: [], next: nil)
     }
     package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { nil }
-    package func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { nil }
+    package func resume(at mark: KeyMark, in slot: Slot, withPrefix prefix: [UInt8]) -> [UInt8]? { nil }
     package func enter(_ database: Database) -> Bool { false }
-    package func slotWithKeys(from start: Int) -> Slot? { nil }
+    package func slotWithKeys(from start: Int, withPrefix prefix: [UInt8]) -> Slot? { nil }
     package func occupiedDatabases() -> Set<Database> { [] }
     package func keyCount(of database: Database) -> Int { 0 }
     package func randomName(of database: Database) -> [UInt8]? { nil }

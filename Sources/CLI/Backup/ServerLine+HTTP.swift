@@ -32,6 +32,7 @@ extension ServerLine {
         case 200, 204: return body
         case 410: return nil
         case 404 where mayBeUnknown: return nil
+        case 403 where mayBeUnknown: throw .denied(Self.reason(body))
         case 404: throw .refused("the server is of an earlier release, which knows nothing of backups")
         // Else there is no room for more.
         case 503 where !isPassing: throw CLIError(message: Self.reason(body), code: .unavailable)

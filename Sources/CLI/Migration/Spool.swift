@@ -41,7 +41,7 @@ final class Spool {
         if count > 0, start == end, ftruncate(file.descriptor, 0) == 0 { (start, end) = (0, 0) }
     }
 
-    private func read(_ range: Range<Int>) throws(CLIError) -> [UInt8] {
+    func read(_ range: Range<Int>) throws(CLIError) -> [UInt8] {
         try check()
         guard lseek(file.descriptor, range.lowerBound, SEEK_SET) >= 0 else {
             throw BackupFile.failure("cannot read \(file.name)")

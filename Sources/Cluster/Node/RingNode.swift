@@ -172,6 +172,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         channels.changes.onWanted = { [unowned self] in service.keyEvents.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
         service.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
+        service.obstacleToNewRequests = { [levels] in levels.obstacle(to: .six) }
         replicator.confirmations.setClock { [unowned host] in host.readClock() }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }

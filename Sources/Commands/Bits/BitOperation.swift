@@ -21,7 +21,7 @@ enum BitOperation {
             try c.spend()
             length = max(length, try c.string(index).stringCount)
         }
-        let target = try c.key(2)
+        let target = try c.target(2)
         c.reply.integer(length)
         guard length > 0 else {
             guard target.isThere else { return }

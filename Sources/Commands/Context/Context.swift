@@ -72,15 +72,18 @@ package final class Context {
     /// What is under the key that this word is.
     package func key(_ index: Int) throws(RedisFault) -> DraftEntry { try key(words[index]) }
 
-    func key(_ key: Bytes) throws(RedisFault) -> DraftEntry {
-        let entry: DraftEntry = try peek(key)
+    func key(_ key: Bytes, needsValue: Bool = true) throws(RedisFault) -> DraftEntry {
+        let entry: DraftEntry = try peek(key, needsValue: needsValue)
         if draft.notesAccesses { view?.noteAccess(to: entry) }
         return entry
     }
 
+    /// A key that the command replaces or leaves alone, depending at most on whether it exists.
+    func target(_ index: Int) throws(RedisFault) -> DraftEntry { try key(words[index], needsValue: false) }
+
     /// As `key`, but it does not count as a use of the key for eviction.
-    func peek(_ key: Bytes) throws(RedisFault) -> DraftEntry {
-        let entry: DraftEntry = try entry(of: key, isRead: true)
+    func peek(_ key: Bytes, needsValue: Bool = true) throws(RedisFault) -> DraftEntry {
+        let entry: DraftEntry = try needsValue ? entry(of: key, in: database) : entryIgnoringValue(of: key, in: database)
         lookups.all &+= 1
         if !entry.isThere { lookups.misses &+= 1 }
         return entry
@@ -88,13 +91,19 @@ package final class Context {
 
     /// A key that is about to be overwritten, whatever it holds. The slot is asked for it only if keyspace events need that.
     func keyToReplace(_ index: Int) throws(RedisFault) -> DraftEntry {
-        let entry: DraftEntry = try entry(of: words[index], isRead: draft.events != nil)
+        let key: Bytes = words[index]
+        let entry: DraftEntry =
+            try draft.events == nil ? entry(of: key, in: database, isRead: false) : entryIgnoringValue(of: key, in: database)
         if draft.notesAccesses { view?.noteAccess(to: entry) }
         return entry
     }
 
-    private func entry(of key: Bytes, isRead: Bool) throws(RedisFault) -> DraftEntry {
-        try entry(of: key, in: database, isRead: isRead)
+    /// Only `isThere` and `head` may be asked of the entry, since a cross-slot transaction fetches no long string for it.
+    func entryIgnoringValue(of key: Bytes, in database: Database) throws(RedisFault) -> DraftEntry {
+        guard draft.scope == .allSlots, let view = view as? CrossSlotView else { return try entry(of: key, in: database) }
+        let entry: DraftEntry = try entry(of: key, in: database, isRead: false)
+        view.loadUnlessLong(entry)
+        return entry
     }
 
     /// - Precondition: the procedure has entered the database.
@@ -169,7 +178,7 @@ package final class Context {
     }
 
     package var isTooLarge: Bool {
-        draft.memoryBytes > Self.draftBytesMax || draft.changedBytes > Limits.effectBytesMax
+        draft.memoryBytes > Self.draftBytesMax || draft.changedBytes > draft.changedBytesMax
             || reply.output.count > Limits.replyBytesMax
     }
 

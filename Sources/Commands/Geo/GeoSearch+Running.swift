@@ -13,7 +13,7 @@ extension GeoSearch {
         if let target {
             let elements = hits.map { (c.joined($0.member), storesDistance ? $0.meters / metersPerUnit : $0.score) }
             return try SortedSet.store(
-                elements, at: c.key(target), as: form == .byOptions ? .geosearchstore : .georadiusstore, in: c)
+                elements, at: c.target(target), as: form == .byOptions ? .geosearchstore : .georadiusstore, in: c)
         }
         let details = details
         c.reply.array(hits.count)

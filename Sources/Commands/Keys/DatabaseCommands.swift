@@ -1,13 +1,17 @@
+import TorcBase
 import TorcEngine
 import TorcModel
 import TorcRedis
 
-/// MOVE and SWAPDB within one shard. Across shards they are a `Relocation`, and come here only to be refused or to do nothing.
+/// MOVE and SWAPDB.
 enum DatabaseCommands {
     static func move(_ context: Context) throws(RedisFault) {
         guard case .move(_, let place)? = try Relocation(context.command, in: context.database) else { throw .sameObject }
-        try context.enter(place.database)
-        let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.entry(of: context[1], in: place.database))
+        let other: Database = try context.enter(place.database)
+        context.allowLargeMove()
+        let (source, target): (DraftEntry, DraftEntry) = try (
+            context.key(1), context.entryIgnoringValue(of: context[1], in: other)
+        )
         guard let moved = context.draft.copy(of: source), !target.isThere else { return context.reply.integer(0) }
         try context.willCopy()
         let content: Content = try context.content(moved.content, of: source, for: target, keepsSource: false)
@@ -20,26 +24,31 @@ enum DatabaseCommands {
     }
 
     static func swap(_ context: Context) throws(RedisFault) {
-        guard case .swap(let one, let other)? = try Relocation(context.command, in: context.database) else {
+        guard case .swap(let first, let second)? = try Relocation(context.command, in: context.database) else {
             return context.reply.ok()
         }
-        for database in [one, other] { try context.enter(database) }
+        let (one, other): (Database, Database) = try (context.enter(first), context.enter(second))
+        if let scanner = (context.view as? CrossSlotView)?.scanner {
+            // Both databases wait while their keys are fetched, so too many are refused before that.
+            for database in [one, other] { try context.requireListing(of: database) }
+            let sizes: [UInt64] = [one, other].compactMap { scanner.census(of: $0)?.bytes }
+            guard sizes.count == 2 else { return context.reply.ok() }
+            guard sizes[0] &+ sizes[1] <= Limits.relocationBytesMax else { throw RedisFault(.relocationTooLarge) }
+            context.allowLargeMove()
+        }
         var moves: [(source: DraftEntry, target: DraftEntry, content: Content, expiry: Timestamp?)] = []
-        for (origin, destination) in [(one, other), (other, one)] {
-            try context.forEachPage(of: origin, withPrefix: []) { names, slot throws(RedisFault) in
-                for name in names {
-                    let (source, key): (DraftEntry, [UInt8]) = (context.draft.entry(name, in: slot), origin.key(of: name))
-                    guard let entry = context.draft.copy(of: source) else { continue }
-                    try context.willCopy()
-                    guard context.draft.holds(destination.slot(of: key)) else { throw .crossSlot }
-                    let target: DraftEntry = context.draft.entry(destination.name(of: key), in: destination.slot(of: key))
-                    moves.append(
-                        (
-                            source, target, try context.content(entry.content, of: source, for: target, keepsSource: false),
-                            entry.expiry
-                        ))
-                    try context.spend(bytes: 3_200 + entry.value.count)
-                }
+        for (origin, destination, names) in try [
+            (one, other, context.allNames(of: one)), (other, one, context.allNames(of: other)),
+        ] {
+            for (name, slot) in names {
+                let (source, key): (DraftEntry, [UInt8]) = (context.draft.entry(name, in: slot), origin.key(of: name))
+                try context.spend(bytes: 3_200 + source.bytes.count)
+                guard let entry = context.draft.copy(of: source) else { continue }
+                try context.willCopy()
+                guard context.draft.holds(destination.slot(of: key)) else { throw .crossSlot }
+                let target: DraftEntry = context.draft.entry(destination.name(of: key), in: destination.slot(of: key))
+                let content: Content = try context.content(entry.content, of: source, for: target, keepsSource: false)
+                moves.append((source, target, content, entry.expiry))
             }
         }
         for move in moves { context.draft.remove(move.source) }

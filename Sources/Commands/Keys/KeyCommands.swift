@@ -10,7 +10,7 @@ enum KeyCommands {
         "exists": { context throws(RedisFault) in try count(context) { _ in } },
         "touch": { context throws(RedisFault) in try count(context) { context.view?.touch($0) } },
         "type": { context throws(RedisFault) in
-            let entry: DraftEntry = try context.peek(context[1])
+            let entry: DraftEntry = try context.peek(context[1], needsValue: false)
             context.reply.simple(entry.isThere ? entry.head?.typeName ?? "string" : "none")
         },
         "rename": { context throws(RedisFault) in
@@ -25,7 +25,7 @@ enum KeyCommands {
         var found: Int = 0
         for index in 1..<context.count {
             try context.spend()
-            let entry: DraftEntry = try context.peek(context[index])
+            let entry: DraftEntry = try context.peek(context[index], needsValue: false)
             if entry.isThere { found += 1 }
             each(entry)
         }
@@ -34,7 +34,7 @@ enum KeyCommands {
 
     /// Within a slot, a collection's pages stay where they are; only its head moves.
     private static func rename(_ context: Context, replaces: Bool) throws(RedisFault) -> Bool {
-        let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.key(2))
+        let (source, target): (DraftEntry, DraftEntry) = try (context.key(1), context.target(2))
         guard let moved = context.draft.copy(of: source) else { throw .noSuchKey }
         guard source != target, replaces || !target.isThere else { return false }
         try context.willRewrite(source)
@@ -49,13 +49,15 @@ enum KeyCommands {
 
     private static func copy(_ context: Context) throws(RedisFault) {
         let options: CopyOptions = try CopyOptions(context.command)
-        let other: Database? = options.database.flatMap { $0.number == context.database.number ? nil : $0 }
+        var other: Database?
+        if let named = options.database, named.number != context.database.number { other = try context.enter(named) }
         if let other {
-            try context.enter(other)
+            context.allowLargeMove()
             if let reason = context.view?.memoryRefusal(in: other) { throw RedisFault(.full(reason)) }
         }
         let source: DraftEntry = try context.key(1)
-        let target: DraftEntry = if let other { try context.entry(of: context[2], in: other) } else { try context.key(2) }
+        let target: DraftEntry =
+            if let other { try context.entryIgnoringValue(of: context[2], in: other) } else { try context.target(2) }
         guard source != target else { throw .sameObject }
         guard let original = context.draft.copy(of: source), options.replaces || !target.isThere else {
             return context.reply.integer(0)

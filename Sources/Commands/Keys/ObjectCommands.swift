@@ -11,7 +11,8 @@ enum ObjectCommands {
 
     private static func object(_ context: Context) throws(RedisFault) {
         guard !context[1].means("help") else { return context.reply.simples(Help.text(of: "OBJECT")) }
-        let entry: DraftEntry = try context.peek(context[2])
+        func peek() throws(RedisFault) -> DraftEntry { try context.peek(context[2]) }
+        let entry: DraftEntry = if let view = context.view as? CrossSlotView { try view.inspecting(peek) } else { try peek() }
         guard entry.isThere else { return context.reply.null() }
         if context[1].means("freq") || context[1].means("idletime") { return try showUse(of: entry, context) }
         guard context[1].means("encoding") else { return context.reply.integer(1) }

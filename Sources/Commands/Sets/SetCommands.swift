@@ -115,8 +115,8 @@ enum SetCommands {
     {
         let elements = try Combination(operation, of: 2..<context.count, takesSorted: false, context).elements()
         context.reply.integer(elements.count)
-        guard !elements.isEmpty else { return context.delete(try context.key(1)) }
-        let set = MemberSet(newAt: try context.key(1), in: context)
+        guard !elements.isEmpty else { return context.delete(try context.target(1)) }
+        let set = MemberSet(newAt: try context.target(1), in: context)
         for element in elements { try set.add(element.member) }
         set.head.note(event)
     }

@@ -43,7 +43,7 @@ extension SortedSetCommands {
             }
         }
         let elements = try sorted(combination.elements(), context)
-        if let event { return try SortedSet.store(elements, at: context.key(1), as: event, in: context) }
+        if let event { return try SortedSet.store(elements, at: context.target(1), as: event, in: context) }
         context.beginElements(elements.count, paired: hasScores)
         for (member, score) in elements {
             try context.spend(4)

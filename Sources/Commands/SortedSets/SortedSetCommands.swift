@@ -79,7 +79,7 @@ enum SortedSetCommands {
         var elements: [SortedSet.Element] = []
         if let set = try SortedSet(at: context.key(2), in: context) { elements = try set.elements(in: query.ranks(in: set)) }
         if query.isReversed { elements.reverse() }
-        try SortedSet.store(elements, at: context.key(1), as: .zrangestore, in: context, isCounted: query.isByRank)
+        try SortedSet.store(elements, at: context.target(1), as: .zrangestore, in: context, isCounted: query.isByRank)
     }
 
     private static func sample(_ context: Context) throws(RedisFault) {

@@ -67,8 +67,8 @@ struct Sort {
         }
         guard let target else { return }
         c.reply.integer(stored.count)
-        guard !stored.isEmpty else { return c.delete(try c.key(target)) }
-        let list = List(newAt: try c.key(target), in: c)
+        guard !stored.isEmpty else { return c.delete(try c.target(target)) }
+        let list = List(newAt: try c.target(target), in: c)
         for value in stored { try list.push(value, at: .back) }
         list.head.note(.sortstore)
     }

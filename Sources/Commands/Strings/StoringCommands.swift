@@ -47,7 +47,7 @@ enum StoringCommands {
 
     private static func setIfAllMissing(_ context: Context) throws(RedisFault) {
         try checkPairs(context)
-        for index in stride(from: 1, to: context.count, by: 2) where try context.key(index).isThere {
+        for index in stride(from: 1, to: context.count, by: 2) where try context.target(index).isThere {
             return context.reply.integer(0)
         }
         try storePairs(context)
@@ -66,7 +66,7 @@ enum StoringCommands {
         let keys: StrideTo<Int> = stride(from: 2, to: end, by: 2)
         for index in keys where options.condition != .always {
             try context.spend()
-            guard try options.permits(replacing: context.key(index), in: context) else { return context.reply.integer(0) }
+            guard try options.permits(replacing: context.target(index), in: context) else { return context.reply.integer(0) }
         }
         for index in keys {
             let entry: DraftEntry = try options.keepsExpiry ? context.key(index) : context.keyToReplace(index)

@@ -12,7 +12,7 @@ extension Tree {
     @inline(never)
     func readAhead(around place: Place) throws(RedisFault) {
         guard let view = context.view as? CrossSlotView, let id = head.entry.head?.id else { return }
-        let count: Int = view.takeReadAhead(of: id)
+        let count: Int = view.takeReadAhead(of: id, in: head.entry.slot)
         for step in [1, -1] {
             var (left, next): (Int, Place?) = (count, place)
             while left > 0, let above = next {

@@ -78,6 +78,8 @@ package protocol RingView: AnyObject {
     func memoryRefusal(in database: Database) -> String?
     /// Names the nodes to upgrade before data of that level may be stored. If there are none, the ring records the level.
     func obstacle(toUsing level: FeatureLevel) -> String?
+    /// True if some member may run 0.2.0.
+    var mayHaveOlderNodes: Bool { get }
     /// Changes the ring's settings, and calls `take` with the result.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

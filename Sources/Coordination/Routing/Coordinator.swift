@@ -137,6 +137,7 @@ package final class Coordinator: LocalCoordinator {
             }
         }
         if case .relocation(.whole(let relocation)) = operation { return crossSlot.relocate(relocation, token: token) }
+        if case .query(.openCut) = operation, crossSlot.openCut(in: slot, token: token) { return }
         if case .get = operation, !hasWaiting(in: slot, before: token),
             let outcome = service.readPath.readLocally(key, in: slot, at: consistency)
         {

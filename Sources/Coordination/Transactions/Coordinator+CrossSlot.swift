@@ -2,12 +2,11 @@ import TorcBase
 import TorcModel
 
 extension Coordinator {
-    /// True for a procedure or batch of database 0 that names keys of several slots, and for MOVE and COPY to another database.
+    /// True for a procedure or batch that names keys of several slots or databases.
     func spansSlots(_ operation: Operation, in slot: Slot) -> Bool {
         switch operation {
         case .procedure(let procedure): procedure.spansSlots
         case .batch(let items): !operation.isOf(slot) && items.allSatisfy { Database(of: $0.key, in: slot) == .zero }
-        case .relocation(.whole(.move)), .relocation(.whole(.copy)): true
         default: false
         }
     }

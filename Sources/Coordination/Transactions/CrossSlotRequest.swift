@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A client's procedure or batch on keys of several slots, or its MOVE or COPY to another database.
+/// A client's procedure or batch on keys of several slots or databases.
 struct CrossSlotRequest {
     private static let sharedBytesMax: Int = 32 << 10
 
@@ -12,11 +12,14 @@ struct CrossSlotRequest {
     /// The id that the client chose for a write that it may resend.
     let name: ClientRequest?
 
-    var isRelocation: Bool { if case .relocation = operation { true } else { false } }
+    var procedure: Procedure? { if case .procedure(let procedure) = operation { procedure } else { nil } }
+
+    /// False if it needs a home that decides, as a client's id and the level `all` do.
+    var mayVote: Bool { name == nil && consistency != .all }
 
     /// True if the request may be committed together with other clients' requests.
     var mayShare: Bool {
-        guard case .procedure(let procedure) = operation, name == nil, consistency != .all else { return false }
+        guard let procedure, mayVote, !procedure.commitsAlone else { return false }
         // A script's source does not count: it stays on this node, and job queues use long scripts.
         return procedure.expectations.isEmpty && procedure.commands.reduce(0) { $0 + $1.size } <= Self.sharedBytesMax
     }

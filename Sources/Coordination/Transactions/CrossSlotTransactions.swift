@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcServing
 
-/// Starts and tracks the cross-slot transactions and relocations that this node coordinates.
+/// Starts and tracks the cross-slot transactions, relocations and cuts that this node coordinates.
 package final class CrossSlotTransactions: CoordinatorPart {
     package struct Counts {
         package var completed: UInt64 = 0
@@ -31,11 +31,14 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private(set) var pollAt: Instant?
     private var drivers: [CrossSlotDriver] = []
     private var relocations: [RelocationDriver] = []
+    private var cuts: [CutOpening] = []
     /// The driver that last asked for each slot. New requests for the slot queue behind it.
     private var queues: [Slot: CrossSlotDriver] = [:]
     private var number: UInt64 = 0
 
-    var isIdle: Bool { drivers.isEmpty && relocations.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle }
+    var isIdle: Bool {
+        drivers.isEmpty && relocations.isEmpty && cuts.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
+    }
     var isAnyComputing: Bool { pollAt != nil }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
     /// A run that waits keeps its thread, perhaps for a lock whose holder needs one too. So some threads never wait.
@@ -46,7 +49,6 @@ package final class CrossSlotTransactions: CoordinatorPart {
     package func killScripts() -> Int { drivers.count { $0.kill() } }
 
     func begin(_ operation: Operation, in slot: Slot, _ consistency: Consistency, token: UInt64, as name: ClientRequest?) {
-        let slot: Slot = if case .relocation(.whole(let relocation)) = operation { relocation.slots[0] } else { slot }
         let request: CrossSlotRequest = CrossSlotRequest(
             operation: operation, slot: slot, consistency: consistency, token: token, name: operation.isWrite ? name : nil)
         coordinator.serial.onEscalated(token)
@@ -56,15 +58,16 @@ package final class CrossSlotTransactions: CoordinatorPart {
         }
         guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
         guard let bundle = bundle(of: request) else { return beginFetching(request) }
-        coordinator.bundles.submit(bundle, token: token) { [unowned self] outcome in
+        coordinator.bundles.submit(bundle, token: token, mayShare: request.procedure?.commitsAlone != true) {
+            [unowned self] outcome in
             if outcome == .refused(.otherSlot) { beginFetching(request) } else { conclude(request, with: outcome) }
         }
     }
 
-    /// Nil unless the request's commands can run at their leaders. A client's id and the level `all` need a home that decides.
+    /// Nil unless the request's commands can run at their leaders.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard case .procedure(let procedure) = request.operation, service.layout == .auto, request.name == nil,
-            request.consistency != .all, let bundle = service.executor.runner?.bundle(of: procedure)
+        guard let procedure = request.procedure, service.layout == .auto, request.mayVote,
+            let bundle = service.executor.runner?.bundle(of: procedure)
         else { return nil }
         // A script whose keys share a slot is here because it has reached beyond that.
         return bundle.spansSlots && bundle.slots[0] == request.slot ? bundle : nil
@@ -94,23 +97,29 @@ package final class CrossSlotTransactions: CoordinatorPart {
     /// - Parameter positions: the log position of each slot.
     func conclude(_ request: CrossSlotRequest, with outcome: Outcome, positions: [Slot: Version] = [:]) {
         coordinator.serial.onConcluded(request.token)
-        if case .relocation(.whole(let relocation)) = request.operation, outcome == .refused(.relocationTooLarge) {
-            return relocate(relocation, token: request.token)
-        }
         coordinator.conclude(
             request.token, request.operation, in: request.slot, request.consistency, with: request.clientOutcome(outcome),
             servedBy: replicator.me.node, positions: positions)
     }
 
-    /// A slot's leader has refused the procedure without doing anything, since it reached for a key of another slot.
+    /// A slot's leader has refused the procedure without doing anything, since it reached for another slot or database.
     /// - Returns: whether it goes on as a cross-slot transaction.
     func escalate(_ procedure: Procedure, in slot: Slot, _ consistency: Consistency, token: UInt64, as name: ClientRequest?)
         -> Bool
     {
-        guard procedure.database == .zero, !procedure.spansSlots, mayEscalate(procedure) else { return false }
+        guard !procedure.spansSlots, mayEscalate(procedure) else { return false }
         var spanning: Procedure = procedure
         spanning.spansSlots = true
         begin(.procedure(spanning), in: slot, consistency, token: token, as: name)
+        return true
+    }
+
+    /// - Returns: false if the ring has too many shards to stop them all, so that the request goes to its leader like any other.
+    func openCut(in slot: Slot, token: UInt64) -> Bool {
+        guard service.layout == .auto, replicator.areAllShardsWide, !replicator.has(.markShardsUnlocked) else { return false }
+        let cut: CutOpening = CutOpening(in: slot, token: token, at: coordinator)
+        cuts.append(cut)
+        cut.begin()
         return true
     }
 
@@ -136,6 +145,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
     func onTick() {
         relocations.removeAll(where: \.isOver)
         for driver in relocations { driver.onTick() }
+        cuts.removeAll(where: \.isOver)
+        for cut in cuts { cut.onTick() }
         coordinator.lockRecovery.onTick()
         coordinator.bundles.onTick()
         coordinator.voteRecovery.onTick()

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Runs a client's `Relocation` by two-phase commit. If the driver dies, `LockRecovery` resolves its locks.
+/// Runs a SWAPDB as 0.2.0 does, while the ring has nodes of that release. If the driver dies, `LockRecovery` resolves its locks.
 ///
 ///     lock the home ──▶ lock the others ──▶ read, stage ──▶ commit at the home ──▶ commit the others ──▶ await their end
 ///           └─────────────────┴──────────────────┴──▶ abort all      └── unanswered ──▶ the others ask the home

@@ -11,14 +11,16 @@ package final class CrossSlotRun {
         package let answers: [WriteAnswer]
         /// The pieces for each slot that changes.
         package var effects: [Slot: [SlotEffects]] = [:]
-        /// The answers and the effects hold only if these slots have stayed reserved.
+        /// The keyspace events of all slots, in their order.
+        package var events: [NameEvent] = []
+        /// The answers and the effects hold only if these slots, and all that were surveyed, have stayed reserved.
         package let readSlots: Set<Slot>
         /// Of each collection some pages that were used. The next transaction on its key is likely to need them too.
         package var hotPages: [(key: [UInt8], pages: [[UInt8]])] = []
     }
 
     package enum Progress {
-        case needs([Slot: SlotFetch])
+        case needs(Misses)
         case ready(Plan)
         /// It has used up its share of the turn, and has to run on a thread.
         case overran
@@ -27,15 +29,19 @@ package final class CrossSlotRun {
     }
 
     package struct Settings {
-        let notesEvents: Bool
-        let policy: EvictionPolicy
+        let layout: DatabaseLayout
+        let parameters: Parameters
         /// The changes in one log entry.
         let changesMax: Int
+        package var notesEvents: Bool = false
+        package var notesAccesses: Bool = false
+        /// Names the nodes to upgrade, if any.
+        package var obstacleToLevelSix: String?
         /// For the simulator's defect: a guess counts once all slots that it names are reserved.
         package var trustsGuesses: Bool = false
 
-        package init(notesEvents: Bool, policy: EvictionPolicy, changesMax: Int) {
-            (self.notesEvents, self.policy, self.changesMax) = (notesEvents, policy, changesMax)
+        package init(layout: DatabaseLayout, parameters: Parameters, changesMax: Int) {
+            (self.layout, self.parameters, self.changesMax) = (layout, parameters, changesMax)
         }
     }
 
@@ -50,27 +56,26 @@ package final class CrossSlotRun {
     private let operations: [Operation]
     private let firstSlots: [Slot]
     private let settings: Settings
-    private let transfer: KeyTransfer?
-    private let fetched: FetchedSlots
+    private let fetched: FetchedSlots = FetchedSlots()
     private let view: CrossSlotView
     private var arrived: [(answer: FetchAnswer, fetch: SlotFetch, slot: Slot)] = []
+    /// The surveys that the current round of fetches answers.
+    private var asked: [Misses.Survey] = []
     private var fetchedBytes: Int = 0
     private var fetchedCount: Int = 0
     private var runs: Int = 0
     /// Guesses that added less than a quarter to what had been fetched. There are only logarithmically many others.
     private var poorGuesses: Int = 0
     /// What a run on a thread is waiting for.
-    private var awaited: [Slot: SlotFetch]?
+    private var awaited: Misses?
     private var now: Timestamp = Timestamp(milliseconds: 0)
 
     /// - Parameters:
-    ///   - operations: procedures, or one batch, MOVE or COPY. Several run one after the other, and must have no WATCH.
-    ///   - firstSlots: they are reserved in any case.
+    ///   - operations: procedures, or one batch. Several run one after the other, and must have no WATCH.
+    ///   - firstSlots: one for each operation. They are reserved in any case.
     package init(_ operations: [Operation], firstSlots: [Slot], for owner: TransactionID, seed: UInt64, _ settings: Settings) {
         (self.operations, self.firstSlots, self.settings) = (operations, firstSlots, settings)
-        transfer = operations.first.flatMap(KeyTransfer.init)
-        fetched = FetchedSlots(places: transfer?.places ?? [])
-        view = CrossSlotView(of: fetched, for: owner, seed: seed, policy: settings.policy)
+        view = CrossSlotView(of: fetched, for: owner, seed: seed, settings)
     }
 
     package var isLarge: Bool {
@@ -83,23 +88,25 @@ package final class CrossSlotRun {
         arrived.append((answer, fetch, slot))
         fetchedBytes += answer.bytes
         fetchedCount += max(answer.items.count, 1)
-        fetched.shortage = fetched.shortage ?? answer.shortage
-        fetched.memoryRefusal = fetched.memoryRefusal ?? answer.memoryRefusal
+        view.shortage = view.shortage ?? answer.shortage
+        guard let refusal = answer.memoryRefusal else { return }
+        for database in fetch.databases(in: slot) { view.memoryRefusals[database] = refusal }
     }
 
     /// True if starting again after each round of fetches would take quadratic time.
     package var shouldWait: Bool { poorGuesses >= Self.poorGuessesMax }
 
     /// Call this after each slice of a run that may wait. Its next slice must not begin before these entries have been added.
-    package func takeAwaited() -> [Slot: SlotFetch]? { awaited.take() }
+    package func takeAwaited() -> Misses? { awaited.take() }
 
-    private func wait(for misses: [Slot: SlotFetch], behind gate: Gate) -> Bool {
+    private func wait(for misses: Misses, behind gate: Gate) -> Bool {
         gate.pass {
             awaited = misses
             gate.endSlice()
         }
         guard let arrived = gate.pass({ exchange(&arrived, with: []) }) else { return false }
         for (answer, fetch, slot) in arrived { fetched.add(answer, to: fetch, from: slot) }
+        fetched.complete(misses.surveys)
         return fetchedBytes <= Self.fetchedBytesMax
     }
 
@@ -109,25 +116,36 @@ package final class CrossSlotRun {
         if runs < Self.runsWithFreshTime { now = time }
         runs += 1
         for (answer, fetch, slot) in exchange(&arrived, with: []) { fetched.add(answer, to: fetch, from: slot) }
-        view.begin(at: now, notesEvents: settings.notesEvents)
+        fetched.complete(exchange(&asked, with: []))
+        view.begin(in: firstSlots[0], at: now)
         defer { view.draft.end() }
-        guard !fetched.tickets.isEmpty else { return .needs(declaredKeys(by: runner)) }
+        guard !fetched.tickets.isEmpty else { return needDeclaredKeys(by: runner) }
         guard fetchedBytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var answers: [WriteAnswer] = []
-        for operation in operations where answers.last?.isApplied != false { answers.append(compute(operation, with: runner)) }
+        for (operation, slot) in zip(operations, firstSlots) where answers.last?.isApplied != false {
+            answers.append(compute(operation, in: slot, with: runner))
+        }
         guard !isGuess else {
-            if 4 * view.misses.values.reduce(0, { $0 + max($1.names.count, 1) }) < fetchedCount { poorGuesses += 1 }
-            return .needs(view.misses)
+            if 4 * view.misses.count < fetchedCount { poorGuesses += 1 }
+            return needMisses()
         }
         guard !view.hasOverrun else { return .overran }
         if let last = answers.last, !last.isApplied { return refusal(last) }
         guard operations.contains(where: \.isWrite) else { return .ready(Plan(answers: answers, readSlots: view.readSlots)) }
+        guard view.draft.changedBytes <= view.draft.changedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var splitter: EffectSplitter = EffectSplitter(view, changesMax: settings.changesMax)
-        guard splitter.fitsLimits else { return refusal(.refused(.procedureTooLarge)) }
         splitter.noteMisses()
-        guard !isGuess else { return .needs(view.misses) }
+        guard !isGuess else { return needMisses() }
         let effects: [Slot: [SlotEffects]] = splitter.split()
-        return .ready(Plan(answers: answers, effects: effects, readSlots: view.readSlots, hotPages: splitter.hotPages))
+        return .ready(
+            Plan(
+                answers: answers, effects: effects, events: view.draft.events ?? [], readSlots: view.readSlots,
+                hotPages: splitter.hotPages))
+    }
+
+    private func needMisses() -> Progress {
+        asked = view.misses.surveys
+        return .needs(view.misses)
     }
 
     private func refusal(_ answer: WriteAnswer) -> Progress {
@@ -136,57 +154,64 @@ package final class CrossSlotRun {
 
     /// Why a slot refuses a whole operation for lack of room, or nil.
     package var shortage: String? {
-        operations.contains(where: Shortage.memory.forbids) ? fetched.shortage ?? fetched.memoryRefusal : nil
+        operations.lazy.filter(Shortage.memory.forbids).compactMap { [view] in view.shortage ?? view.memoryRefusals[$0.database] }
+            .first
     }
 
     private var isGuess: Bool {
-        settings.trustsGuesses ? view.misses.keys.contains { fetched.tickets[$0] == nil } : !view.misses.isEmpty
+        guard settings.trustsGuesses, view.misses.surveys.isEmpty else { return !view.misses.isEmpty }
+        return view.misses.slots.keys.contains { fetched.tickets[$0] == nil }
     }
 
-    private func declaredKeys(by runner: any ProcedureRunner) -> [Slot: SlotFetch] {
-        guard transfer == nil else {
-            view.ignoresValues = true
-            view.miss(key: KeyTransfer.sourceKey, withValue: true)
-            view.miss(key: KeyTransfer.targetKey, withValue: false)
-            return view.misses
-        }
-        var keys: [[UInt8]] = []
-        for case .batch(let items) in operations { keys += items.map(\.key) }
-        view.ignoresValues = keys.isEmpty
+    private func needDeclaredKeys(by runner: any ProcedureRunner) -> Progress {
+        var keys: [(key: [UInt8], database: Database)] = []
+        for case .batch(let items) in operations { keys += items.map { ($0.key, .zero) } }
         for case .procedure(let procedure) in operations {
-            keys += runner.declaredNames(of: procedure) + procedure.expectations.map(\.key)
-            if !runner.ignoresValues(procedure) { view.ignoresValues = false }
-            for (item, position) in zip(procedure.expectations, procedure.watchedAt) {
+            let database: Database = procedure.database
+            keys += runner.declaredKeys(of: procedure, in: settings.layout)
+            keys += procedure.expectations.map { (database.key(of: $0.key), database) }
+            for (item, position) in zip(procedure.expectations, procedure.watchedAt) where isSendable(item) {
                 let since: Version = if case .version(let version) = item.write.condition { version } else { position }
-                view.miss(in: Slot(key: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: since)) }
+                view.miss(in: database.slot(of: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: since)) }
             }
         }
-        var seen: Set<[UInt8]> = []
-        for key in keys where Self.isFetchable(key) && seen.insert(key).inserted { view.miss(key: key, withValue: false) }
+        var seen: [Database: Set<[UInt8]>] = [:]
+        // The command that names any other key fails by itself.
+        for (key, database) in keys where key.count <= Limits.keyBytesMax && seen[database, default: []].insert(key).inserted {
+            let (name, slot): ([UInt8], Slot) = (database.name(of: key), database.slot(of: key))
+            if Database(of: name, in: slot) == database { view.miss(key: name, in: slot, withValue: false) }
+        }
         for slot in firstSlots { view.miss(in: slot) { _ in } }
-        return view.misses
+        return needMisses()
     }
 
-    /// The command that names any other key fails by itself.
-    private static func isFetchable(_ key: [UInt8]) -> Bool {
-        key.count <= Limits.keyBytesMax && Database(of: key, in: FetchedSlots.draftSlot) == .zero
+    /// A leader of 0.2.0 takes no name for a WATCH that is longer than a key.
+    private func isSendable(_ item: KeyedWrite) -> Bool {
+        item.key.count <= Limits.keyBytesMax || settings.obstacleToLevelSix == nil
     }
 
-    private func compute(_ operation: Operation, with runner: any ProcedureRunner) -> WriteAnswer {
-        if let transfer { return transfer.run(on: view) }
+    private func compute(_ operation: Operation, in slot: Slot, with runner: any ProcedureRunner) -> WriteAnswer {
+        let anchor: Slot = operation.database.slot ?? slot
+        view.draft.reanchor(at: anchor)
+        // The draft finds these by their names alone.
+        func isKey(_ item: KeyedWrite) -> Bool { Database(of: item.key, in: anchor) == operation.database && isSendable(item) }
         var batch: Batch = Batch(draft: view.draft)
         guard case .procedure(let procedure) = operation else {
-            guard case .batch(let items) = operation, items.allSatisfy({ Self.isFetchable($0.key) })
-            else { return .refused(.otherSlot) }
+            guard case .batch(let items) = operation, items.allSatisfy(isKey) else { return .refused(.otherSlot) }
             batch.runner = runner
             return batch.run(items)
         }
-        guard procedure.expectations.allSatisfy({ Self.isFetchable($0.key) }) else { return .refused(.otherSlot) }
+        guard procedure.expectations.allSatisfy(isKey) else { return .refused(.otherSlot) }
         // For a collection, `isWatchBroken` decides.
         let unmet: WriteAnswer? = batch.unmet(procedure.expectations) { view.draft.outdatedVersion(of: $0) != nil }
         if let answer = unmet ?? (fetched.isWatchBroken ? .aborted(at: 0, .conflict(.nothing)) : nil) { return answer }
         do { return .written(.reply(try runner.run(procedure, on: view))) } catch { return .refused(error) }
     }
+}
+
+extension Operation {
+    /// A batch spans slots only in database 0.
+    fileprivate var database: Database { if case .procedure(let procedure) = self { procedure.database } else { .zero } }
 }
 
 extension FetchAnswer {

@@ -1,8 +1,8 @@
 import TorcBase
 import TorcModel
 
-/// Database 0 as one run of a cross-slot transaction sees it. An entry that has not been fetched reads as missing, and is noted. The run
-/// then goes on as a *guess*, only to find out what else it needs. A run on a thread can wait for the entry instead.
+/// The ring as one run of a cross-slot transaction sees it: like a shard of all slots. An entry that has not been fetched reads as missing,
+/// and is noted. The run then goes on as a *guess*, only to find out what else it needs. A run on a thread can wait for the entry instead.
 ///
 /// Invariant: `misses` is empty only if the run has seen every entry as its slot has it.
 package final class CrossSlotView: SlotView {
@@ -10,38 +10,53 @@ package final class CrossSlotView: SlotView {
     private static let scanPagesMin: Int = 6
     /// A scan that waits for its pages fetches all of them once it has used one page for this many of their bytes.
     private static let bytesPerUsedPage: UInt64 = 128 << 10
+    /// No entry or ticket has it.
+    private static let draftVersion: Version = Version(rawValue: 1)
 
-    package private(set) lazy var draft: Draft = Draft { [unowned self] entry, _ in read(entry) }
+    package private(set) lazy var draft: Draft = makeDraft()
     let fetched: FetchedSlots
     private let owner: TransactionID
     private let seed: UInt64
-    private let policy: EvictionPolicy
-    /// True if the commands only ask whether keys exist.
-    var ignoresValues: Bool = false
+    private let settings: CrossSlotRun.Settings
     /// Returns once the entries have been fetched, or with false if they never will be. Nil if the run cannot wait.
-    var awaitFetch: (([Slot: SlotFetch]) -> Bool)?
+    var awaitFetch: ((Misses) -> Bool)?
     package private(set) lazy var scanner: CrossSlotScanner = CrossSlotScanner(self)
+    /// Why some slot takes no more data, and why a database does not.
+    var shortage: String?
+    var memoryRefusals: [Database: String] = [:]
 
-    private(set) var misses: [Slot: SlotFetch] = [:]
+    private(set) var misses: Misses = Misses()
     private(set) var readSlots: Set<Slot> = []
     /// The pages that this run has read of each collection, in that order.
-    private(set) var usedPages: [CollectionID: [DraftEntry]] = [:]
-    private var readAhead: Set<CollectionID> = []
+    private(set) var usedPages: [Draft.PageOwner: [DraftEntry]] = [:]
+    private var readAhead: Set<Draft.PageOwner> = []
+    private var accessed: Set<UnsafeMutablePointer<DraftEntry.Cell>> = []
+    private var isInspecting: Bool = false
     private var draws: UInt64 = 0
     private(set) var hasOverrun: Bool = false
     /// True if a command that adds data has been let through.
     private(set) var needsRoom: Bool = false
 
-    init(of fetched: FetchedSlots, for owner: TransactionID, seed: UInt64, policy: EvictionPolicy) {
-        (self.fetched, self.owner, self.seed, self.policy) = (fetched, owner, seed, policy)
+    init(of fetched: FetchedSlots, for owner: TransactionID, seed: UInt64, _ settings: CrossSlotRun.Settings) {
+        (self.fetched, self.owner, self.seed, self.settings) = (fetched, owner, seed, settings)
     }
 
-    func begin(at now: Timestamp, notesEvents: Bool) {
-        draft.begin(FetchedSlots.draftVersion, in: FetchedSlots.draftSlot, at: now, notesEvents: notesEvents)
-        (draft.scope, draws) = (.allSlots, 0)
-        (misses, readSlots, usedPages, readAhead, hasOverrun, needsRoom) = ([:], [], [:], [], false, false)
-        scanner.begin()
+    private func makeDraft() -> Draft {
+        let draft: Draft = Draft { [unowned self] entry, _ in read(entry) }
+        draft.idVersionOfSlot = { [unowned self] in ticket(of: $0) }
+        (draft.layout, draft.notesAccesses) = (settings.layout, settings.notesAccesses)
+        return draft
     }
+
+    func begin(in slot: Slot, at now: Timestamp) {
+        draft.begin(Self.draftVersion, in: slot, at: now, notesEvents: settings.notesEvents)
+        draft.widen(to: .all, spansRing: true)
+        (draft.scope, draft.changedBytesMax, draws) = (.allSlots, Limits.effectBytesMax, 0)
+        (misses, readSlots, usedPages, readAhead, accessed) = (Misses(), [], [:], [], [])
+        (hasOverrun, needsRoom) = (false, false)
+    }
+
+    // MARK: Missing
 
     /// - Parameter noteMisses: notes what is needed.
     /// - Returns: true if that has been fetched now. Otherwise the run goes on as a guess.
@@ -49,132 +64,138 @@ package final class CrossSlotView: SlotView {
         let wasGuess: Bool = draft.isGuess
         noteMisses()
         guard !wasGuess, awaitFetch?(misses) == true else { return false }
-        (misses, draft.isGuess) = ([:], false)
+        (misses, draft.isGuess) = (Misses(), false)
         return true
     }
 
-    func noteRead(_ slot: Slot) { readSlots.insert(slot) }
-
-    // MARK: Reading
-
-    private func read(_ entry: DraftEntry) {
-        let name: [UInt8] = Array(entry.name)
-        guard Space(of: name, in: draft.slot) == nil else { return read(page: entry, name) }
-        guard let item = fetched[name], !item.isElided || ignoresValues else {
-            if fetch({ miss(key: name, withValue: !ignoresValues) }) { read(entry) }
-            return
-        }
-        readSlots.insert(fetched.slot(of: name))
-        if let found = item.entry { draft.fill(entry, with: found) }
-    }
-
-    private func read(page entry: DraftEntry, _ name: [UInt8]) {
-        guard let alias = CollectionID(ofName: entry.name), let collection = fetched.collection(alias) else { return }
-        if let item = fetched[name] {
-            usedPages[alias, default: []].append(entry)
-            if let found = item.entry { draft.fill(entry, with: found) }
-        } else if !collection.hasAllPages, fetch({ miss(page: name, of: collection, usedPages[alias]?.count ?? 0) }) {
-            read(page: entry, name)
-        }
-    }
-
-    private func miss(page name: [UInt8], of collection: FetchedSlots.Collection, _ usedCount: Int) {
-        let location: FetchedSlots.Location = collection.location
-        miss(in: location.slot) { $0.names.append(location.id.name(ofPage: name, in: location.slot)) }
-        if awaitFetch != nil, usedCount >= Self.scanPagesMin, UInt64(usedCount) * Self.bytesPerUsedPage >= collection.pageBytes {
-            missAllPages(of: collection)
-        }
-    }
-
-    func miss(key: [UInt8], withValue: Bool) {
-        miss(in: fetched.slot(of: key)) {
-            $0.names.append(fetched.name(of: key))
+    func miss(key: [UInt8], in slot: Slot, withValue: Bool) {
+        miss(in: slot) {
+            $0.isInspection = isInspecting && ($0.isInspection || $0.names.isEmpty)
+            $0.names.append(key)
             if withValue { $0.wantsLongValues = true }
         }
     }
 
-    func missAllPages(of collection: FetchedSlots.Collection) {
-        miss(in: collection.location.slot) { $0.walk = .pages(of: collection.location.id) }
-    }
-
     func miss(in slot: Slot, _ add: (inout SlotFetch) -> Void) {
         draft.isGuess = true
-        add(&misses[slot, default: SlotFetch(for: owner)])
+        add(&misses.slots[slot, default: SlotFetch(for: owner)])
+    }
+
+    func miss(_ survey: Misses.Survey) {
+        draft.isGuess = true
+        misses.add(survey)
+    }
+
+    private func missAllPages(of collection: Draft.PageOwner) {
+        let bytes: Int = Int(clamping: fetched.collections[collection]?.pageBytes ?? 0)
+        miss(Misses.Survey(walk: .pages(of: collection.id), indices: collection.slot.indices, bytes: bytes))
+    }
+
+    /// A slot's ticket is a version that none of its entries has, so new collections get their ids from it.
+    private func ticket(of slot: Slot) -> Version {
+        if fetched.tickets[slot] == nil { _ = fetch { miss(in: slot) { _ in } } }
+        return fetched.tickets[slot] ?? Self.draftVersion
+    }
+
+    // MARK: Reading
+
+    private func read(_ entry: DraftEntry) {
+        guard entry.database != nil else { return read(page: entry) }
+        guard let item = fetched[entry], !item.isElided else {
+            if fetch({ miss(key: Array(entry.name), in: entry.slot, withValue: true) }) { read(entry) }
+            return
+        }
+        readSlots.insert(entry.slot)
+        if let found = item.entry { draft.fill(entry, with: found) }
+        // No listing has an expired key, so it counts as new if it is set again (`NewNames`).
+        if !entry.isThere { entry.cell.pointee.version = .zero }
+    }
+
+    /// Reads a key, but leaves it unread if it is a long string. An unread entry counts as being there.
+    package func loadUnlessLong(_ key: DraftEntry) {
+        guard key.kind == .unread else { return }
+        guard fetched[key] != nil || fetch({ miss(key: Array(key.name), in: key.slot, withValue: false) }) else {
+            return key.cell.pointee.state = DraftEntry.State(kind: .nothing)
+        }
+        guard let item = fetched[key], item.isElided, item.entry?.isExpired(at: draft.now) == false else {
+            return draft.load(key)
+        }
+        readSlots.insert(key.slot)
+    }
+
+    private func read(page entry: DraftEntry) {
+        guard let id = CollectionID(ofName: entry.name), case let collection = Draft.PageOwner(id: id, slot: entry.slot),
+            let hasAllPages = fetched.collections[collection]?.hasAllPages
+        else { return }
+        if let item = fetched[entry] {
+            usedPages[collection, default: []].append(entry)
+            if let found = item.entry { draft.fill(entry, with: found) }
+        } else if !hasAllPages, fetch({ miss(page: Array(entry.name), of: collection) }) {
+            read(page: entry)
+        }
+    }
+
+    private func miss(page name: [UInt8], of collection: Draft.PageOwner) {
+        miss(in: collection.slot) { $0.names.append(name) }
+        guard awaitFetch != nil, let used = usedPages[collection]?.count, used >= Self.scanPagesMin,
+            UInt64(used) * Self.bytesPerUsedPage >= fetched.collections[collection]?.pageBytes ?? 0
+        else { return }
+        missAllPages(of: collection)
     }
 
     /// How many leaves to fetch on each side of a missing page. It grows with the run's use of the collection, so a scan takes a
     /// logarithmic number of runs. Only the first miss of a run gets any.
-    package func takeReadAhead(of alias: CollectionID) -> Int {
-        let used: Int = usedPages[alias]?.count ?? 0
-        return used >= Self.scanPagesMin && readAhead.insert(alias).inserted ? 2 * used : 0
+    package func takeReadAhead(of id: CollectionID, in slot: Slot) -> Int {
+        let collection: Draft.PageOwner = Draft.PageOwner(id: id, slot: slot)
+        let used: Int = usedPages[collection]?.count ?? 0
+        return used >= Self.scanPagesMin && readAhead.insert(collection).inserted ? 2 * used : 0
     }
 
-    /// The names that may be pages of a collection.
-    /// - Returns: nil if some have not been fetched, which is then noted.
-    func pageNames(of id: CollectionID) -> [[UInt8]]? {
-        let collection: FetchedSlots.Collection? = fetched.collection(id)
-        if let collection, !collection.hasAllPages {
-            return fetch { missAllPages(of: collection) } ? pageNames(of: id) : nil
-        }
-        let prefix: [UInt8] = id.name(in: .pages, of: draft.slot)
-        var names: [[UInt8]] = collection?.pageNames ?? []
-        draft.forEachChanged { page in
-            if page.name.starts(with: prefix), case let name = Array(page.name), fetched[name]?.entry == nil {
-                names.append(name)
-            }
+    /// A guess gets the head back, so that it goes on to the next collection.
+    package func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
+        guard let id = head.head?.id, case let collection = Draft.PageOwner(id: id, slot: source) else { return head }
+        guard head.head?.pageBytes ?? 0 <= draft.changedBytesMax else { return nil }
+        _ = ticket(of: target)
+        guard fetched.collections[collection]?.hasAllPages != false || fetch({ missAllPages(of: collection) }), !draft.isGuess
+        else { return head }
+        var batch: Batch = Batch(draft: draft)
+        batch.names = { prefix, _ in self.pageNames(of: collection, under: head, withPrefix: prefix) }
+        batch.bytesMax = draft.changedBytesMax
+        return batch.withOwnPages(head, from: source, to: target)
+    }
+
+    /// The names that may be pages of a collection whose stored pages have all been fetched.
+    private func pageNames(of collection: Draft.PageOwner, under head: Content, withPrefix prefix: [UInt8]) -> [[UInt8]] {
+        var names: [[UInt8]] = fetched.collections[collection]?.pageNames ?? []
+        // A head counts its pages.
+        guard fetched.collections[collection]?.head?.bytes != head.bytes else { return names }
+        for page in scanner.newNames().entries(after: prefix, in: collection.slot) {
+            guard page.name.starts(with: prefix) else { break }
+            if fetched[page]?.entry == nil { names.append(Array(page.name)) }
         }
         return names
     }
 
-    package func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
-        guard let id = head.head?.id else { return head }
-        var batch: Batch = Batch(draft: draft)
-        batch.names = { _, _ in self.pageNames(of: id) }
-        batch.bytesMax = Limits.effectBytesMax
-        return batch.withOwnPages(head, from: source, to: target)
+    // MARK: Whole databases
+
+    package func enter(_ database: Database) -> Bool { true }
+    package func keyCount(of database: Database) -> Int { scanner.keyCount(of: database) }
+    package func randomName(of database: Database) -> [UInt8]? { scanner.randomName(of: database) }
+    package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { scanner.mark(of: name) }
+
+    package func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
+        scanner.names(withPrefix: prefix, in: slot, after: after, countMax: countMax)
     }
 
-    // MARK: Listing keys
-
-    /// All keys come in one page, whatever `countMax` is. Unless the prefix has a hash tag, that takes every slot.
-    package func names(withPrefix prefix: [UInt8], in _: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
-        let slots: [Slot] = Slot(ofKeysWithPrefix: prefix).map { [$0] } ?? Array(Slot.all)
-        guard let listing = fetched.listings[prefix], listing.completeSlots.count == slots.count else {
-            guard fetch({ missKeys(withPrefix: prefix, in: slots) }) else { return NamePage(names: [], next: nil) }
-            return names(withPrefix: prefix, in: draft.slot, after: after, countMax: countMax)
-        }
-        readSlots.formUnion(slots)
-        var names: [[UInt8]] = listing.keys.values.joined().filter {
-            $0.withUnsafeBytes { draft.existingEntry($0, in: draft.slot) }?.cell.pointee.state.isChanged != true
-        }
-        draft.forEachChanged { entry in
-            guard entry.isThere, entry.name.starts(with: prefix), Space(of: entry.name, in: draft.slot) == nil else { return }
-            names.append(Array(entry.name))
-        }
-        // Slots answer in any order, and every run is to do the same.
-        return NamePage(names: names.sorted { $0.lexicographicallyPrecedes($1) }, next: nil)
+    package func slotWithKeys(from start: Int, withPrefix prefix: [UInt8]) -> Slot? {
+        scanner.slotWithKeys(from: start, withPrefix: prefix)
     }
 
-    func missKeys(withPrefix prefix: [UInt8], in slots: some Sequence<Slot>) {
-        for slot in slots where fetched.listings[prefix]?.completeSlots.contains(slot) != true {
-            miss(in: slot) { $0.walk = .keys(prefix: prefix) }
-        }
+    package func resume(at mark: KeyMark, in slot: Slot, withPrefix prefix: [UInt8]) -> [UInt8]? {
+        scanner.resume(at: mark, in: slot, withPrefix: prefix)
     }
 
-    private var allKeys: [[UInt8]] { names(withPrefix: [], in: draft.slot, after: nil, countMax: .max).names }
-
-    /// Its draft has one slot, and so one database.
-    package func enter(_ database: Database) -> Bool { false }
-    package func slotWithKeys(from start: Int) -> Slot? { nil }
-    package func occupiedDatabases() -> Set<Database> { [.zero] }
-    package func keyCount(of database: Database) -> Int { allKeys.count }
-    package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { nil }
-    package func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { nil }
-
-    package func randomName(of database: Database) -> [UInt8]? {
-        let keys: [[UInt8]] = allKeys
-        return keys.isEmpty ? nil : keys[Int(draw() >> 16) % keys.count]
-    }
+    package func occupiedDatabases() -> Set<Database> { Set([settings.layout.zero] + Database.others) }
 
     // MARK: The rest of a slot
 
@@ -189,27 +210,41 @@ package final class CrossSlotView: SlotView {
     package var isOfCopy: Bool { false }
     package var isTurnLong: Bool { false }
     package func allowUnloggedReply() {}
-    /// The transaction began at the latest level.
-    package func obstacle(to level: FeatureLevel) -> String? { nil }
+    package func obstacle(to level: FeatureLevel) -> String? { level >= .six ? settings.obstacleToLevelSix : nil }
 
     /// False, so that every command that needs room asks for it.
     package var hasRoom: Bool { false }
-    package func memoryRefusal(in database: Database) -> String? { fetched.memoryRefusal }
+    package func memoryRefusal(in database: Database) -> String? { memoryRefusals[database] }
 
     package func shortage(for write: Write) -> String? {
         guard write.action != .keep else { return nil }
-        if fetched.shortage == nil { needsRoom = true }
-        return fetched.shortage
+        if shortage == nil { needsRoom = true }
+        return shortage
     }
-
-    // Leaders count the use of a key when it is fetched, so it has just been used.
-    package func evictionPolicy(of database: Database) -> EvictionPolicy { policy }
-    package func noteAccess(to entry: DraftEntry) {}
-    package func touch(_ entry: DraftEntry) {}
-    package func noteLookups(_ count: Int, misses: Int, in database: Database) {}
-    package func use(of entry: DraftEntry) -> KeyUse { KeyUse(idleMilliseconds: 0, frequency: 0) }
 
     /// No reply is made in pieces here.
     package func keep(_ head: DraftEntry) -> UInt64 { 0 }
     package var waiters: ((Wait.Line) -> Int)? { nil }
+
+    // MARK: The use of keys
+
+    /// Leaders count the use of a key when it is fetched, except of those that `body` is the first to read.
+    package func inspecting<Result, Failure: Error>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
+        isInspecting = settings.obstacleToLevelSix == nil
+        defer { isInspecting = false }
+        return try body()
+    }
+
+    package func evictionPolicy(of database: Database) -> EvictionPolicy { settings.parameters[database].policy }
+    package func noteAccess(to entry: DraftEntry) { accessed.insert(entry.cell) }
+    package func touch(_ entry: DraftEntry) { accessed.insert(entry.cell) }
+    package func noteLookups(_ count: Int, misses: Int, in database: Database) {}
+
+    package func use(of entry: DraftEntry) -> KeyUse {
+        let stored: KeyUse? = fetched[entry]?.use
+        let sinceWrite: UInt64 = draft.now.milliseconds.less(draft.timestamp(of: entry).milliseconds)
+        return KeyUse(
+            idleMilliseconds: accessed.contains(entry.cell) ? 0 : min(stored?.idleMilliseconds ?? .max, sinceWrite),
+            frequency: stored?.frequency ?? KeyUse.newKeyFrequency)
+    }
 }

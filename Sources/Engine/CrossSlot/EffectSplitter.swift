@@ -3,9 +3,8 @@ import TorcModel
 
 /// Turns the draft of a cross-slot transaction into the effects of each slot.
 ///
-/// Invariant: a collection's pages end in the slot of its head, under an id of that slot. A collection that is new there, or has come
-/// from another slot, gets an id made of the slot's ticket, which no other collection has. Pages that have lost their head are left as
-/// they were, and become garbage.
+/// Invariant: pages change only together with a head that owns them. Those that have lost their head are left as they were, and their
+/// leader makes them garbage.
 struct EffectSplitter {
     /// Larger effects are staged, so that a lock stays below `Limits.largeValueBytes`.
     private static let intentBytesMax: Int = 48 << 10
@@ -14,11 +13,10 @@ struct EffectSplitter {
     private let view: CrossSlotView
     private let changesMax: Int
     private var keys: [DraftEntry] = []
-    private var pages: [CollectionID: [DraftEntry]] = [:]
+    private var pages: [Draft.PageOwner: [DraftEntry]] = [:]
     private var effects: [Slot: SlotEffects] = [:]
     /// The bytes that each slot gains.
     private var growth: [Slot: Int] = [:]
-    private var newIDs: UInt32 = 0
     private(set) var hotPages: [(key: [UInt8], pages: [[UInt8]])] = []
 
     private var draft: Draft { view.draft }
@@ -27,43 +25,29 @@ struct EffectSplitter {
     init(_ view: CrossSlotView, changesMax: Int) {
         (self.view, self.changesMax) = (view, changesMax)
         view.draft.forEachChanged { entry in
-            switch Space(of: entry.name, in: FetchedSlots.draftSlot) {
-            case nil: keys.append(entry)
-            case .pages: if let id = CollectionID(ofName: entry.name) { pages[id, default: []].append(entry) }
-            default: break
+            if entry.database != nil {
+                keys.append(entry)
+            } else if Space(of: entry.name, in: entry.slot) == .pages, let id = CollectionID(ofName: entry.name) {
+                pages[Draft.PageOwner(id: id, slot: entry.slot), default: []].append(entry)
             }
         }
     }
 
-    /// The collection under `key`, if it has come from another slot.
-    private func moved(to key: DraftEntry) -> FetchedSlots.Collection? {
-        key.head?.id.flatMap(fetched.collection).flatMap { $0.location.slot == fetched.slot(of: key.name) ? nil : $0 }
-    }
-
-    var fitsLimits: Bool {
-        let movedBytes: Double = keys.reduce(0) { moved(to: $1) == nil ? $0 : $0 + Double($1.head?.pageBytes ?? 0) }
-        return Double(draft.changedBytes) + movedBytes <= Double(Limits.effectBytesMax)
-    }
-
-    /// Notes what has to be fetched first: keys that were replaced unread, and the pages of collections that change their slot.
+    /// Notes the keys that were replaced unread, which have to be locked first.
     func noteMisses() {
-        for key in keys {
-            if case let name = Array(key.name), fetched[name] == nil { view.miss(key: name, withValue: false) }
-            if let collection = moved(to: key), !collection.hasAllPages { view.missAllPages(of: collection) }
-        }
+        for key in keys where fetched[key] == nil { view.miss(key: Array(key.name), in: key.slot, withValue: false) }
     }
 
     mutating func split() -> [Slot: [SlotEffects]] {
-        for key in keys { add(key) }
+        for key in keys { add(key: key) }
         for event in draft.events ?? [] {
-            let (slot, name): (Slot, [UInt8]) = (fetched.slot(of: event.name), fetched.name(of: event.name))
-            effects[slot]?.events.append(NameEvent(kind: event.kind, name: name))
+            if let slot = event.slot { effects[slot]?.events.append(NameEvent(kind: event.kind, name: event.name)) }
         }
         var pieces: [Slot: [SlotEffects]] = [:]
         for (slot, var whole) in effects {
             whole.needsRoom = view.needsRoom || growth[slot] ?? 0 > 0
             if effects.count > 1 { whole.cut = fetched.cut }
-            let fits: Bool = whole.changes.count <= changesMax && whole.changes.reduce(0) { $0 + $1.bytes } <= Self.intentBytesMax
+            let fits: Bool = whole.changes.count <= changesMax && whole.bytes <= Self.intentBytesMax
             pieces[slot] = fits ? [whole] : staged(whole, in: slot)
         }
         return pieces
@@ -71,46 +55,32 @@ struct EffectSplitter {
 
     // MARK: Keys and their pages
 
-    private mutating func add(_ key: DraftEntry) {
-        let (slot, keyName): (Slot, [UInt8]) = (fetched.slot(of: key.name), fetched.name(of: Array(key.name)))
-        growth[slot, default: 0] -= size(of: key)
-        guard let alias = key.head?.id else {
-            return add(
-                .init(key: keyName, change: key.isThere ? .set(draft.content(of: key), expiry: key.expiry) : .delete), to: slot)
-        }
-        let collection: FetchedSlots.Collection? = fetched.collection(alias)
-        let keptID: CollectionID? = collection.flatMap { $0.location.slot == slot ? $0.location.id : nil }
-        let id: CollectionID = keptID ?? CollectionID(version: fetched.tickets[slot] ?? .zero, number: newIDs)
-        if keptID == nil { newIDs += 1 }
-        add(.init(key: keyName, change: .set(draft.content(of: key).renumbered(id), expiry: key.expiry)), to: slot)
-
-        func name(of page: DraftEntry) -> [UInt8] { id.name(ofPage: Array(page.name), in: slot) }
-        let changed: [DraftEntry] = pages[alias] ?? []
-        let unchanged: [DraftEntry] =
-            keptID == nil ? (collection?.pageNames ?? []).map(draft.entry).filter { !$0.cell.pointee.state.isChanged } : []
-        for page in changed + unchanged where page.isThere || keptID != nil {
-            if keptID != nil { growth[slot, default: 0] -= size(of: page) }
-            add(.init(key: name(of: page), change: page.isThere ? .set(draft.content(of: page), expiry: nil) : .delete), to: slot)
-        }
+    private mutating func add(key: DraftEntry) {
+        add(key)
+        guard let id = key.head?.id, case let owner = Draft.PageOwner(id: id, slot: key.slot) else { return }
+        let changed: [DraftEntry] = pages[owner] ?? []
+        for page in changed where page.isThere || fetched.collections[owner] != nil { add(page) }
         let created: [DraftEntry] = changed.filter { !$0.cell.pointee.wasRead }
-        let hot: [DraftEntry] = ((view.usedPages[alias] ?? []) + created).filter { $0.isThere && $0.bytes.count < 8 << 10 }
-        hotPages.append((keyName, hot.prefix(Self.hotPagesMax).map(name)))
+        let hot: some Sequence<DraftEntry> = ((view.usedPages[owner] ?? []) + created).lazy.filter {
+            $0.isThere && $0.bytes.count < 8 << 10
+        }
+        hotPages.append((Array(key.name), hot.prefix(Self.hotPagesMax).map { Array($0.name) }))
     }
 
-    private mutating func add(_ change: LogEntry.KeyedChange, to slot: Slot) {
-        effects[slot, default: SlotEffects()].changes.append(change)
-        growth[slot, default: 0] += change.change.size
+    /// The change names no slot, since a shard of one slot takes none.
+    private mutating func add(_ entry: DraftEntry) {
+        let change: LogEntry.KeyedChange = LogEntry.KeyedChange(
+            key: Array(entry.name), change: entry.isThere ? .set(draft.content(of: entry), expiry: entry.expiry) : .delete)
+        effects[entry.slot, default: SlotEffects()].changes.append(change)
+        growth[entry.slot, default: 0] += change.change.size - (fetched[change.key, in: entry.slot]?.entry?.value.count ?? 0)
     }
-
-    /// What the entry took before, if it was fetched.
-    private func size(of entry: DraftEntry) -> Int { fetched[Array(entry.name)]?.entry?.value.count ?? 0 }
 
     // MARK: Staging
 
     /// A leader applies staged effects piece by piece, so it cannot find their timers and garbage itself.
     private func staged(_ whole: SlotEffects, in slot: Slot) -> [SlotEffects] {
         let local: Draft = Draft { [fetched] entry, draft in
-            if let found = fetched.stored(Array(entry.name), in: slot) { draft.fill(entry, with: found) }
+            if let found = fetched[entry]?.entry { draft.fill(entry, with: found) }
         }
         local.begin(.zero, in: slot, at: draft.now)
         defer { local.end() }
@@ -133,6 +103,10 @@ struct EffectSplitter {
         }
         return pieces
     }
+}
+
+extension SlotEffects {
+    package var bytes: Int { changes.reduce(0) { $0 + $1.bytes } }
 }
 
 extension LogEntry.KeyedChange {

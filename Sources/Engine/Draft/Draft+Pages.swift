@@ -12,7 +12,7 @@ extension Draft {
     }
 
     package func newCollectionID(in slot: Slot) -> CollectionID {
-        let id = CollectionID(version: idVersion, number: UInt32(truncatingIfNeeded: ids.count))
+        let id = CollectionID(version: idVersionOfSlot?(slot) ?? idVersion, number: UInt32(truncatingIfNeeded: ids.count))
         adopt(id, in: slot)
         return id
     }

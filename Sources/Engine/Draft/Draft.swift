@@ -25,7 +25,7 @@ package final class Draft {
     package private(set) var slot = Slot(key: [])
     /// True in a wide shard, whose changes name their slots.
     package private(set) var isWide: Bool = false
-    /// True if the shard is the whole ring. Otherwise commands may use only `slot`.
+    /// True if the shard is the whole ring, and in a cross-slot transaction. Otherwise commands may use only `slot`.
     package private(set) var spansRing: Bool = false
     private var slots: SlotSet = SlotSet()
     package private(set) var version = Version.zero
@@ -45,10 +45,15 @@ package final class Draft {
     var journal = Journal()
     /// What its changes take in a frame, at the most.
     package internal(set) var changedBytes = 0
+    package var changedBytesMax: Int = Limits.effectBytesMax
     /// Ids that it has given, and those of which no page is left.
     var ids: [(owner: PageOwner, hasPages: Bool)] = []
     /// New collections get their ids from this version, which no other write of the shard may use for that.
     package var idVersion: Version = .zero
+    /// Replaces `idVersion` in a cross-slot transaction.
+    var idVersionOfSlot: ((Slot) -> Version)?
+    /// What the number 0 means in a SELECT. It differs from `sharded` only in a cross-slot transaction.
+    package internal(set) var layout: DatabaseLayout = .sharded
     /// Built by the first walk over names.
     package var newNames: NewNames?
     /// Nil: nobody wants to know.

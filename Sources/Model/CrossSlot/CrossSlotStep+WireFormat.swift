@@ -5,7 +5,9 @@ import TorcBase
 extension CrossSlotStep: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
-        case .fetch(let fetch): writer.write(kind: fetch.isShared ? 7 : fetch.locksSlot ? 8 : 1, fetch)
+        case .fetch(let fetch):
+            writer.write(kind: fetch.hasOptions ? 7 : 1, fetch)
+            if fetch.hasOptions { fetch.writeOptions(to: &writer) }
         case .renew(let owner): writer.write(kind: 2, owner)
         case .validate(let ticket): writer.write(kind: 3, ticket)
         case .release(let ticket): writer.write(kind: 4, ticket)
@@ -18,13 +20,15 @@ extension CrossSlotStep: WireFormat {
             writer.write(effects)
             writer.write(others)
             writer.write(reply)
+        case .markCut(let ticket, let cut):
+            writer.write(kind: 8, ticket)
+            writer.write(cut)
         case .bundle(let step): writer.write(kind: 9, step)
         }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let kind: UInt8 = try reader.readUInt8()
-        switch kind {
+        switch try reader.readUInt8() {
         case 1: self = .fetch(try reader.read())
         case 2: self = .renew(try reader.read())
         case 3: self = .validate(try reader.read())
@@ -34,10 +38,11 @@ extension CrossSlotStep: WireFormat {
             self = try .decide(
                 reader.read(), reader.read(), others: reader.readArray(elementBytesMin: SlotLock.ID.wireBytes),
                 reply: reader.readBool() ? reader.readBytes(max: Limits.valueBytesMax) : nil)
-        case 7, 8:
+        case 7:
             var fetch: SlotFetch = try reader.read()
-            (fetch.isShared, fetch.locksSlot) = (kind == 7, kind == 8)
+            try fetch.readOptions(from: &reader)
             self = .fetch(fetch)
+        case 8: self = try .markCut(reader.read(), reader.readUInt64())
         case 9: self = .bundle(try reader.read())
         default: throw .invalid("step of a transaction")
         }
@@ -56,14 +61,22 @@ extension TransactionID: WireFormat {
     }
 }
 
+extension NameEvent: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(kind.rawValue)
+        writer.write(name)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        guard let kind = KeyEvent.Kind(rawValue: try reader.readString(max: 64)) else { throw .invalid("event") }
+        self.init(kind: kind, name: try reader.readBytes(max: Limits.nameBytesMax))
+    }
+}
+
 extension SlotEffects: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(changes)
-        writer.write(UInt32(events.count))
-        for event in events {
-            writer.write(event.kind.rawValue)
-            writer.write(event.name)
-        }
+        writer.write(events)
         writer.write(isStaged)
         writer.write(needsRoom)
         writer.write(cut)
@@ -72,10 +85,7 @@ extension SlotEffects: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         self.init()
         changes = try reader.readArray(elementBytesMin: 5)
-        for _ in 0..<(try reader.readCount(elementBytesMin: 6)) {
-            guard let kind = KeyEvent.Kind(rawValue: try reader.readString(max: 64)) else { throw .invalid("event") }
-            events.append(NameEvent(kind: kind, name: try reader.readBytes(max: Limits.nameBytesMax)))
-        }
+        events = try reader.readArray(elementBytesMin: 6)
         (isStaged, needsRoom, cut) = try (reader.readBool(), reader.readBool(), reader.readUInt64())
     }
 }
@@ -101,6 +111,10 @@ extension SlotFetch: WireFormat {
         case .keys(let prefix):
             writer.write(UInt8(2))
             writer.write(prefix)
+        case .census(let database):
+            writer.write(UInt8(3))
+            writer.write(database.number)
+            writer.write(database == .zeroInOneSlot)
         }
     }
 
@@ -110,15 +124,38 @@ extension SlotFetch: WireFormat {
         names = try reader.readKeys()
         (wantsLongValues, isBrief) = try (reader.readBool(), reader.readBool())
         for _ in 0..<(try reader.readCount(elementBytesMin: 12)) {
-            watches.append(try Watch(key: reader.readBytes(max: Limits.keyBytesMax), position: reader.read()))
+            watches.append(try Watch(key: reader.readBytes(max: Limits.nameBytesMax), position: reader.read()))
         }
         after = try reader.readOptionalKey()
         switch try reader.readUInt8() {
         case 0: break
         case 1: walk = try .pages(of: CollectionID(version: reader.read(), number: reader.readUInt32()))
-        case 2: walk = .keys(prefix: try reader.readBytes(max: Limits.keyBytesMax))
+        case 2: walk = .keys(prefix: try reader.readBytes(max: Limits.nameBytesMax))
+        case 3:
+            let database: Database = Database(number: try reader.readUInt8())
+            walk = .census(try reader.readBool() ? DatabaseLayout.single.resolve(database) : database)
         default: throw .invalid("walk")
         }
+    }
+
+    /// True if it has any of the fields that 0.2.0 does not know. They follow the others.
+    fileprivate var hasOptions: Bool { isShared || locksSlot || runsScript || wantsUses || isInspection || span != nil }
+
+    fileprivate func writeOptions(to writer: inout ByteWriter) {
+        for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, span != nil] { writer.write(flag) }
+        guard let span else { return }
+        writer.write(span.epoch)
+        writer.write(UInt16(span.indices.lowerBound))
+        writer.write(UInt16(span.indices.count))
+    }
+
+    fileprivate mutating func readOptions(from reader: inout ByteReader) throws(DecodeError) {
+        (isShared, locksSlot, runsScript) = try (reader.readBool(), reader.readBool(), reader.readBool())
+        (wantsUses, isInspection) = try (reader.readBool(), reader.readBool())
+        guard try reader.readBool() else { return }
+        let (epoch, first, count): (Epoch, Int, Int) = try (reader.read(), Int(reader.readUInt16()), Int(reader.readUInt16()))
+        guard first + count <= Slot.count else { throw .invalid("span of slots") }
+        span = Span(first..<first + count, in: epoch)
     }
 }
 
@@ -157,5 +194,29 @@ extension FetchAnswer: WireFormat {
         items = try reader.readArray(elementBytesMin: 6)
         walked = try reader.readArray(elementBytesMin: 6)
         after = try reader.readOptionalKey()
+    }
+
+    /// True if it has any of the fields that 0.2.0 does not know. They follow the others.
+    var hasOptions: Bool { census != nil || items.contains { $0.use != nil } }
+
+    func writeOptions(to writer: inout ByteWriter) {
+        writer.write(census != nil)
+        if let census {
+            writer.write(census.keys)
+            writer.write(census.bytes)
+        }
+        for item in items {
+            writer.write(item.use != nil)
+            guard let use = item.use else { continue }
+            writer.write(use.idleMilliseconds)
+            writer.write(use.frequency)
+        }
+    }
+
+    mutating func readOptions(from reader: inout ByteReader) throws(DecodeError) {
+        if try reader.readBool() { census = try Census(keys: reader.readUInt64(), bytes: reader.readUInt64()) }
+        for index in items.indices where try reader.readBool() {
+            items[index].use = try KeyUse(idleMilliseconds: reader.readUInt64(), frequency: reader.readUInt8())
+        }
     }
 }

@@ -16,13 +16,15 @@ package enum CrossSlotStep: Equatable, Sendable {
     /// At the home: applies its effects, and records that the other locks are committed.
     /// - Parameter reply: kept for a client that sends its request again.
     case decide(Version, SlotEffects, others: [SlotLock.ID], reply: [UInt8]?)
+    /// Ends the reservation of a whole shard with an entry that marks it with this `Cut`.
+    case markCut(Version, UInt64)
     /// A step of a parallel commit, which addresses a whole shard.
     case bundle(BundleStep)
 
     package var isWrite: Bool {
         switch self {
         case .fetch, .renew, .validate, .release: false
-        case .prepare, .decide: true
+        case .prepare, .decide, .markCut: true
         case .bundle(let step): step.isWrite
         }
     }
@@ -30,9 +32,8 @@ package enum CrossSlotStep: Equatable, Sendable {
     func isOf(_ slot: Slot) -> Bool {
         switch self {
         case .fetch(let fetch): fetch.names.allSatisfy(slot.mayHold)
-        case .renew, .validate, .release, .bundle: true
-        case .prepare(_, _, let effects), .decide(_, let effects, _, _):
-            effects.changes.allSatisfy { slot.mayHold($0.key) || Space(of: $0.key, in: slot) == .timers }
+        case .renew, .validate, .release, .markCut, .bundle: true
+        case .prepare(_, _, let effects), .decide(_, let effects, _, _): effects.areOf(slot)
         }
     }
 }

@@ -3,13 +3,28 @@ package struct FetchAnswer: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let name: [UInt8]
         /// Also if it has expired.
-        package let entry: Entry?
+        package var entry: Entry?
         /// True if the entry's value was left out.
         package let isElided: Bool
+        /// As it was before the fetch.
+        package var use: KeyUse?
 
         package init(name: [UInt8], entry: Entry?, isElided: Bool = false) {
             (self.name, self.entry, self.isElided) = (name, entry, isElided)
         }
+    }
+
+    /// The size of a database, or of a shard's share of it.
+    package struct Census: Equatable, Sendable {
+        package static let empty: Census = Census(keys: 0, bytes: 0)
+
+        package private(set) var keys: UInt64
+        /// An estimate.
+        package private(set) var bytes: UInt64
+
+        package init(keys: UInt64, bytes: UInt64) { (self.keys, self.bytes) = (keys, bytes) }
+
+        package mutating func add(_ other: Census) { (keys, bytes) = (keys &+ other.keys, bytes &+ other.bytes) }
     }
 
     package var ticket: Version = .zero
@@ -20,7 +35,7 @@ package struct FetchAnswer: Equatable, Sendable {
     package var cut: UInt64 = 0
     /// Why the slot takes no more data, or nil.
     package var shortage: String?
-    /// Set if database 0 is over its `maxmemory`, which some scripts may ignore.
+    /// Set if the database of a fetched key is over its `maxmemory`, which some scripts may ignore.
     package var memoryRefusal: String?
     /// True if a watched key came and went.
     package var isWatchBroken: Bool = false
@@ -30,6 +45,7 @@ package struct FetchAnswer: Equatable, Sendable {
     package var walked: [Item] = []
     /// Where it goes on; nil if it has ended.
     package var after: [UInt8]?
+    package var census: Census?
 
     package init(position: Version, time: Timestamp) { (self.position, self.time) = (position, time) }
 }

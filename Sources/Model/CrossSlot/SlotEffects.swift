@@ -10,4 +10,8 @@ package struct SlotEffects: Equatable, Sendable {
     package var cut: UInt64 = 0
 
     package init() {}
+
+    package func areOf(_ slot: Slot) -> Bool {
+        changes.allSatisfy { slot.mayHold($0.key) || Space(of: $0.key, in: slot) == .timers }
+    }
 }

@@ -160,6 +160,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case decideUnreserved = "decide-unreserved"
     case hideReservations = "hide-reservations"
     case commitOnMisses = "commit-on-misses"
+    case listUnlocked = "list-unlocked"
 
     // Backups
     case ignoreCuts = "ignore-cuts"
@@ -176,12 +177,18 @@ package enum Defect: String, CaseIterable, Sendable {
     case shareKeyLocks = "share-key-locks"
     case forgetIntents = "forget-intents"
     case prepareAcrossCuts = "prepare-across-cuts"
+    case markShardsUnlocked = "mark-shards-unlocked"
     // Parallel commit
     case prepareWhenRevoked = "prepare-when-revoked"
     case prepareInAnyEpoch = "prepare-in-any-epoch"
     case forgetVotesAtCommit = "forget-votes-at-commit"
     case forgetVotedLocks = "forget-voted-locks"
     case reshapePastVotes = "reshape-past-votes"
+    case voteUnreserved = "vote-unreserved"
+    case voteBeforeValidation = "vote-before-validation"
+    // The order of a connection
+    case passOpenRequests = "pass-open-requests"
+    case trustScripts = "trust-scripts"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

@@ -51,6 +51,8 @@ package struct Procedure: Equatable, Sendable {
     package var floor: Version = .zero
     /// True if it is to run as a cross-slot transaction. Only its coordinator knows this.
     package var spansSlots: Bool = false
+    /// True if its client must be able to tell its log entries from those of others. Only its coordinator knows this.
+    package var commitsAlone: Bool = false
 
     package init(_ commands: [RESPCommand], in database: Database, _ version: RESPVersion, isWrite: Bool) {
         self.commands = commands

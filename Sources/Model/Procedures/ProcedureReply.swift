@@ -24,7 +24,7 @@ package struct ProcedureReply {
         case rest(Rest)
     }
 
-    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary }
+    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event }
     package static var headBytes: Int { 5 }
 
     package private(set) var bytes: [UInt8]
@@ -66,6 +66,9 @@ package struct ProcedureReply {
     package mutating func append(pieces: [UInt8]) { bytes += pieces }
 
     package mutating func append(publication command: RESPCommand) { append(.publication, command) }
+
+    /// A keyspace event of the next command, in a part of a parallel commit.
+    package mutating func append(event: NameEvent) { append(.event, event) }
 
     /// What a script was not allowed to do, for the log of its coordinator. These come last.
     package mutating func append(denial: [UInt8]) { denial.withUnsafeBytes { append(.denial, $0) } }
@@ -131,15 +134,34 @@ package struct ProcedureReply {
 
     /// - Returns: the reply of the next command; nil: there is none.
     package mutating func next(publish: (RESPCommand) -> Void) -> ArraySlice<UInt8>? {
+        next { kind, piece in
+            if kind == .publication, case var reader = ByteReader(Array(piece)), let command = try? RESPCommand(from: &reader) {
+                publish(command)
+            }
+        }
+    }
+
+    /// Skips the reply of the next command.
+    /// - Returns: its keyspace events.
+    package mutating func nextEvents() -> [NameEvent] {
+        var events: [NameEvent] = []
+        _ = next { kind, piece in
+            if kind == .event, case var reader = ByteReader(Array(piece)), let event = try? NameEvent(from: &reader) {
+                events.append(event)
+            }
+        }
+        return events
+    }
+
+    @inline(__always)
+    private mutating func next(visitingOthers visit: (Kind?, ArraySlice<UInt8>) -> Void) -> ArraySlice<UInt8>? {
         while bytes.count - place >= Self.headBytes {
             let (head, start) = (place, place + Self.headBytes)
             let count = Int(bytes.withUnsafeBytes { $0.loadUnaligned(fromByteOffset: head + 1, as: UInt32.self) }.littleEndian)
             guard count <= bytes.count - start else { return nil }
             place = start + count
             if bytes[head] == Kind.reply.rawValue { return bytes[start..<place] }
-            guard bytes[head] == Kind.publication.rawValue else { continue }
-            var reader = ByteReader(Array(bytes[start..<place]))
-            if let command = try? RESPCommand(from: &reader) { publish(command) }
+            visit(Kind(rawValue: bytes[head]), bytes[start..<place])
         }
         return nil
     }

@@ -1,7 +1,7 @@
 import TorcBase
 
-/// Keys go from one database to another in one step, although these are in different slots: MOVE, COPY and SWAPDB
-/// (docs/design/relocation.md).
+/// What a MOVE, COPY or SWAPDB takes from one database to another. In 0.2.0 it has a two-phase commit of its own, and is stored in its
+/// locks (docs/design/relocation.md).
 package enum Relocation: Equatable, Sendable {
     package struct Place: Equatable, Sendable {
         package let key: [UInt8]
@@ -36,6 +36,14 @@ package enum Relocation: Equatable, Sendable {
         case .move(let source, let target): .move(resolve(source), to: resolve(target))
         case .copy(let source, let target, let replaces): .copy(resolve(source), to: resolve(target), replaces: replaces)
         case .swap(let one, let other): .swap(layout.resolve(one), layout.resolve(other))
+        }
+    }
+
+    /// The source and the target, unless it is a swap.
+    package var places: [Place] {
+        switch self {
+        case .move(let source, let target), .copy(let source, let target, _): [source, target]
+        case .swap: []
         }
     }
 

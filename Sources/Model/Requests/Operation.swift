@@ -48,6 +48,8 @@ extension Operation {
         }
     }
 
+    package var fetch: SlotFetch? { if case .crossSlot(.fetch(let fetch)) = self { fetch } else { nil } }
+
     /// True for the steps of transactions across slots and of relocations.
     package var isStep: Bool {
         switch self {

@@ -9,7 +9,9 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
     /// Whether a node that has it takes no such write. One that deletes it always takes.
     package func forbids(_ operation: Operation) -> Bool {
         switch operation {
-        case .relocation(.stage), .crossSlot(.bundle(.prepare)): true
+        case .relocation(.stage): true
+        case .crossSlot(.bundle(.prepare(let part, _, _))):
+            part.holdings.isEmpty || part.holdings.contains(where: \.effects.needsRoom)
         case .crossSlot(.prepare(_, _, let effects)), .crossSlot(.decide(_, let effects, _, _)): effects.needsRoom
         case .get, .query, .relocation, .crossSlot: false
         case .procedure(let procedure): procedure.need == .room

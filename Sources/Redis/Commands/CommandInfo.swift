@@ -47,8 +47,6 @@ package final class CommandInfo: Sendable {
     package let publishes: Bool
     /// Whether it gives work to other clients, who then look for what was written before it.
     package let handsOver: Bool
-    /// Whether it only asks if keys exist, or deletes them.
-    package let ignoresValues: Bool
     /// Whether it may use keys that it does not name: SORT with BY or GET.
     package let hasHiddenKeys: Bool
     /// Of its page in `CommandTable.pages`; behind it come those beneath it.
@@ -71,7 +69,6 @@ package final class CommandInfo: Sendable {
         isForScripts = !page.flags.contains("noscript")
         publishes = ["publish", "spublish"].contains(page.name)
         handsOver = ["lpush", "rpush", "lpushx", "rpushx", "xadd", "zadd"].contains(page.name)
-        ignoresValues = ["del", "unlink", "exists", "touch"].contains(page.name)
         hasHiddenKeys = ["sort", "sort_ro"].contains(page.name)
         isContainer = !page.beneath.isEmpty
         mayRelocate = ["copy", "move", "swapdb"].contains(page.name)

@@ -24,3 +24,10 @@ extension Relocation {
         }
     }
 }
+
+extension CommandInfo {
+    /// Nil for other commands, and for one that has wrong arguments.
+    package func relocation(of command: RESPCommand, in database: Database) -> Relocation? {
+        mayRelocate ? try? Relocation(command, in: database) : nil
+    }
+}

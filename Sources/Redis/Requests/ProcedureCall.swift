@@ -10,7 +10,7 @@ package struct ProcedureCall: Equatable, Sendable {
     package private(set) var database = Database.zero
     /// Of its first key. Nil: no key has been named.
     package private(set) var slot: Slot?
-    /// Whether it names keys of several slots.
+    /// Whether it names keys of several slots, or uses several databases.
     package private(set) var spansSlots: Bool = false
     /// Whether one of its commands is `CommandInfo.handsOver`.
     package private(set) var handsOver: Bool = false
@@ -53,7 +53,7 @@ package struct ProcedureCall: Equatable, Sendable {
         commands.reserveCapacity(transaction.items.count)
         scripts.reserveCapacity(transaction.items.count)
         for item in transaction.items where item.runsInSlot {
-            if maySelect { select(item.database) } else if case .node(.flushAll) = item.info.kind { throw .otherDatabase }
+            if maySelect { select(item.database) } else if case .node(.flushAll) = item.info.kind { throw .crossSlot }
             try add(item.command, item.info, in: item.database)
         }
         guard let first = watched.first else { return }
@@ -72,7 +72,10 @@ package struct ProcedureCall: Equatable, Sendable {
         let hasKeys: Bool = (try? info.checkPairs(of: command)) != nil
         let reach: CommandInfo.Reach? = hasKeys ? try info.reach(of: command, in: database) : nil
         if database == self.database || selections.isEmpty { try use(reach?.slot ?? database.slot, in: database) }
-        if reach?.spansSlots == true { spansSlots = true }
+        if reach?.spansSlots == true || !selections.isEmpty || info.relocation(of: command, in: database) != nil {
+            spansSlots = true
+        }
+        if case .node(.flushAll) = info.kind, transaction != nil { spansSlots = true }
         if info.handsOver { handsOver = true }
         if info.hasHiddenKeys { hasHiddenKeys = true }
         if case .node = info.kind { hasHiddenKeys = true }

@@ -22,7 +22,7 @@ extension RedisSession {
             writer.array(0)
             return .answered
         }
-        let call: ProcedureCall = try ProcedureCall(queue.transaction, watched: watched, maySelect: hasOneLog)
+        let call: ProcedureCall = try ProcedureCall(queue.transaction, watched: watched, maySelect: !isOfCluster)
         guard !isOfCluster || !call.spansSlots || call.split != nil else { throw .crossSlot }
         if queue.database != database {
             // Later commands are taken up before it is known whether the transaction ran.

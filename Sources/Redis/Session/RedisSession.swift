@@ -214,7 +214,7 @@ package struct RedisSession: ~Copyable {
             try info.checkPairs(of: command)
             return .data(info, try reach(of: command, info)?.slot ?? anySlot)
         }
-        if info.mayRelocate, let relocation = try? Relocation(command, in: database) {
+        if let relocation = info.relocation(of: command, in: database) {
             guard !isOfCluster else {
                 throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
             }

@@ -35,7 +35,6 @@ package struct TransactionQueue: Equatable {
         case .session(.ping): guard command.count <= 2 else { throw .arity("ping") }
         case .session(.select): database = (try? layout.resolve(command.database(1))) ?? database
         case .session(.echo), .session(.time), .session(.unwatch), .session(.wait), .session(.command): break
-        case .node(.flushAll) where layout != .oneShard: throw Self.notAllowed
         case .node(let kind) where item.runsInSlot || kind.isKnownAtOnce(command): break
         case .session, .node: throw Self.notAllowed
         }

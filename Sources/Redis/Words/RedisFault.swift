@@ -27,7 +27,7 @@ package struct RedisFault: Error, Equatable, Sendable {
         "CROSSSLOT Keys in request don't hash to the same slot: give them the same {tag}, as in {tag}a and {tag}b, "
             + "use one of the databases 1 to 255, or found the ring with -db0 single")
     package static let noCluster: RedisFault = RedisFault("ERR This instance has cluster support disabled")
-    package static let otherDatabase = RedisFault("ERR a transaction or script can use the keys of one database only")
+    package static let otherDatabase = RedisFault("ERR a transaction can watch the keys of one database only")
     package static let notForScripts: RedisFault = RedisFault("ERR This Redis command is not allowed from script")
     package static let noScript = RedisFault("NOSCRIPT No matching script. Please use EVAL.")
     package static let keyTooLong = RedisFault("ERR key is over the limit of \(Limits.keyBytesMax) bytes")

@@ -73,19 +73,15 @@ extension RedisConversation {
         }
     }
 
-    /// MOVE, COPY to another database, and SWAPDB. They are jobs so that no later command overtakes them in any of their slots.
-    func relocate(_ relocation: Relocation) {
+    /// SWAPDB while the ring has nodes of 0.2.0, which list no database but 0 for a transaction.
+    func swapAmongOlderNodes(_ relocation: Relocation) {
         let slots: [Slot] = relocation.slots
         for slot in slots { seen?.seeUnknown(in: slot) }
         ask(.relocation(.whole(relocation)), slot: slots[0], at: .quorum) { [unowned self] outcome in
+            guard case .written(let version, _, _) = outcome else { return fail(RedisFault(outcome)) }
             // WAIT needs only the decision, since the other writes follow from it.
-            if case .written(let version, _, _) = outcome { lastWrite = (slots[0], version) }
-            switch (outcome, relocation) {
-            case (.written, .swap): finish { $0.ok() }
-            case (.written, _): finish { $0.integer(1) }
-            case (.conflict, _): finish { $0.integer(0) }
-            default: fail(RedisFault(outcome))
-            }
+            lastWrite = (slots[0], version)
+            finish { $0.ok() }
         }
     }
 }

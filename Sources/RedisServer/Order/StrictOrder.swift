@@ -6,63 +6,59 @@ import TorcRedis
 
 /// Keeps the order of a connection's commands in a ring of several shards (docs/design/parallel-commit.md#order).
 ///
-/// Invariant: while a request is open, no command is taken up unless both can touch only the same slot. The commands that have arrived
-/// meanwhile go together as one bundle. They stay in the input until it is answered, so a bundle that the ring declines costs only time.
+/// `OrderGate` says when a command may be taken up. The commands that have arrived meanwhile go together as one bundle. They stay in the
+/// input until it is answered, so a bundle that the ring declines costs only time.
 final class StrictOrder: RedisJob {
-    private static let unitsLimit: Int = 1_024
-
     /// The owner.
     private unowned(unsafe) let conversation: RedisConversation
-    /// The one slot that the open requests can touch; nil if they may touch any.
-    private(set) var openSlot: Slot?
+    private var gate: OrderGate = OrderGate()
     /// The bundle that is under way.
     private var scan: PipelineScan?
-    /// Halved when a bundle is declined, until the command that needs the general route is alone.
-    private var unitsMax: Int = StrictOrder.unitsLimit
-
     /// Why the input behind that bundle is to be dropped.
     private var dropReason: String?
 
     init(of conversation: RedisConversation) { self.conversation = conversation }
 
+    /// The one slot that the open requests can touch; nil if they may touch any.
+    var openSlot: Slot? { gate.openSlot }
+
     /// - Returns: nil if the next command may be taken up in the usual way, with those behind it that are for the same slot.
     func takeNext() -> ConversationStep? {
         guard conversation.reader.pendingBytes > 0 else { return nil }
-        let (slot, isLast): (Slot?, Bool) = nextCommand
-        guard conversation.answers.isEmpty else {
-            guard slot == nil || slot != openSlot else { return nil }
+        let (next, isIdle): (NextCommand, Bool) = (nextCommand, conversation.answers.isEmpty)
+        let mayBundle: Bool = isIdle && !next.isLast && mayBundle
+        switch gate.admit(to: next.slot, isScript: next.isScript, hasOpenRequests: !isIdle, mayBundle: mayBundle) {
+        case .send: return nil
+        case .wait:
             conversation.nextJob = Barrier()
             return .blocked
+        case .bundle(let unitsMax):
+            scan = PipelineScan(of: conversation, unitsMax: unitsMax)
+            guard scan != nil else { return nil }
+            conversation.begin(self)
+            return .taken
         }
-        openSlot = slot
-        guard !isLast, mayBundle else { return nil }
-        guard unitsMax > 1 else {
-            unitsMax = 2
-            return nil
-        }
-        scan = PipelineScan(of: conversation, unitsMax: unitsMax)
-        guard scan != nil else { return nil }
-        conversation.begin(self)
-        return .taken
     }
 
-    /// Its slot is nil if it may touch others. A script shows that only by running.
-    private var nextCommand: (slot: Slot?, isLast: Bool) {
-        if let slot = conversation.session.database.slot { return (slot, true) }
-        var next: (slot: Slot?, isLast: Bool) = (nil, false)
+    /// Its slot is nil if it names keys of several, or may use keys that it does not name.
+    private typealias NextCommand = (slot: Slot?, isScript: Bool, isLast: Bool)
+
+    private var nextCommand: NextCommand {
+        let home: Slot? = conversation.session.database.slot
+        var next: NextCommand = (home, false, false)
         _ = conversation.reader.showWords(behind: 0) { arguments, resp in
             next.isLast = resp.count == conversation.reader.pendingBytes
-            guard let info = CommandTable.find(arguments[0]), info.keepsToItsSlot, info.accepts(count: arguments.count) else {
-                return false
-            }
-            next.slot = info.evidentSlot(of: arguments, in: .zero)
+            guard let info = CommandTable.find(arguments[0]), info.accepts(count: arguments.count) else { return false }
+            if case .script = info.kind { next.isScript = true }
+            if home == nil, info.keepsToItsSlot { next.slot = info.evidentSlot(of: arguments, in: .zero) }
             return true
         }
         return next
     }
 
     private var mayBundle: Bool {
-        conversation.session.takesPlain && conversation.redis.takesPlain && conversation.session.consistency == .quorum
+        conversation.session.database == .zero && conversation.session.takesPlain && conversation.redis.takesPlain
+            && conversation.session.consistency == .quorum
     }
 
     // MARK: A bundle
@@ -71,7 +67,7 @@ final class StrictOrder: RedisJob {
         guard let bundle = scan?.bundle else { return }
         let since: UInt64 = conversation.clients.loop.now
         let token: ClientToken = ClientToken(place: conversation.place, sequence: conversation.answers.append(.bundle))
-        conversation.clients.submit(bundle, mayShare: unitsMax == Self.unitsLimit, token: token.rawValue)
+        conversation.clients.submit(bundle, mayShare: gate.isBundlingWell, token: token.rawValue)
         // The first command stands for all in the slow log.
         _ = conversation.reader.showWords(behind: 0) { _, resp in
             conversation.timer.time(resp, since: since)
@@ -82,11 +78,9 @@ final class StrictOrder: RedisJob {
     func onOutcome(_ outcome: Outcome, servedBy server: NodeID) {
         guard let scan = scan.take() else { return }
         defer { if let reason = dropReason.take() { conversation.dropInput(reason) } }
-        guard outcome != .refused(.otherSlot) else {
-            unitsMax = scan.unitCount / 2
-            return conversation.end {}
-        }
-        unitsMax = min(2 * unitsMax, Self.unitsLimit)
+        let isDeclined: Bool = outcome == .refused(.otherSlot)
+        gate.onBundleEnded(unitCount: scan.unitCount, isDeclined: isDeclined)
+        guard !isDeclined else { return conversation.end {} }
         consume(scan)
         let slot: Slot = scan.bundle.slots[scan.bundle.anchor]
         conversation.note(outcome, slot)

@@ -47,7 +47,7 @@ final class CommandSeries: RedisJob {
         let sequence = conversation.answers.append(.series(self))
         if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytesWithUser }
         if procedure.spansSlots { conversation.seen?.seeUnknown() }
-        isAbandoned = false
+        (procedure.commitsAlone, isAbandoned) = (conversation.session.tracking?.ignoresOwnWrites == true, false)
         if mayWait { blockedFrom = clients.loop.turnTime + Self.firstTryMillisecondsMax }
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue
         let level: Consistency =

@@ -8,7 +8,7 @@ final class Barrier: RedisJob {
     func begin(_ conversation: RedisConversation) { conversation.end {} }
 }
 
-/// Commands on several slots of database 0.
+/// Commands on several slots or databases.
 ///
 /// Invariant: what is known to use several slots runs alone: after all that was sent before it, and before all that is sent after it.
 extension RedisConversation {
@@ -41,6 +41,15 @@ extension RedisConversation {
         schedule(series)
     }
 
+    /// MOVE, COPY to another database, or SWAPDB.
+    func send(_ command: RESPCommand, as relocation: Relocation) {
+        // WAIT goes by the slot that a command is sent to, so that must be one that changes.
+        guard let slot = relocation.places.last?.slot ?? (clients.ring?.mayHaveOlderNodes == true ? nil : relocation.slots.first),
+            let info = CommandTable.find(command)
+        else { return schedule(ClosureJob { $0.swapAmongOlderNodes(relocation) }) }
+        send(command, info, acrossSlotsFrom: slot)
+    }
+
     func runAlone(_ send: @escaping (RedisConversation) -> Void) {
         guard answers.isEmpty else {
             return schedule(ClosureJob { conversation in conversation.end { conversation.runAlone(send) } })
@@ -53,15 +62,17 @@ extension RedisConversation {
     /// A script shows only by running whether it keeps to its slot. It is trusted to once it has done so, until it does not.
     func mustRunAlone(_ prepared: PreparedProcedure, in slot: Slot) -> Bool {
         // A transaction may SELECT another database.
-        if isStrict, slot != order.openSlot { return true }
-        guard prepared.procedure.database == .zero, !redis.redirects, !session.hasOneLog else { return false }
-        return prepared.call.spansSlots || prepared.call.hasHiddenKeys || prepared.hasUntriedScript
-            || prepared.procedure.scripts.contains(where: maySpanSlots)
-            || prepared.call.handsOver && perKeyOrder.hasOpenWrites(outside: slot)
+        if isStrict, slot != order.openSlot || !prepared.procedure.scripts.isEmpty { return true }
+        guard !redis.redirects, !session.hasOneLog else { return false }
+        if prepared.call.spansSlots || prepared.hasUntriedScript || prepared.procedure.scripts.contains(where: maySpanSlots) {
+            return true
+        }
+        return prepared.procedure.database == .zero
+            && (prepared.call.hasHiddenKeys || prepared.call.handsOver && perKeyOrder.hasOpenWrites(outside: slot))
     }
 
     func maySpanSlots(_ script: Script?) -> Bool {
-        !session.isInOneLog && script.map { redis.spanningScripts.contains($0.sha) } == true
+        !session.hasOneLog && script.map { redis.spanningScripts.contains($0.sha) } == true
     }
 
     /// Whether a command may go with the series before it, which does not wait for other slots.

@@ -80,7 +80,9 @@ extension RedisConversation {
                 guard call.transaction != nil else { throw .noScript }
             }
             if redis.pause != nil, prepared.procedure.isWrite { return holdDuringPause(call) }
-            guard let slot = call.slot ?? (session.hasOneLog ? call.database.slot(of: []) : nil) else {
+            // Only a leader refuses a script for `maxmemory`.
+            let needsLeader: Bool = session.hasOneLog || !redis.redirects && clients.ring?.memoryRefusal(in: call.database) != nil
+            guard let slot = call.slot ?? (needsLeader ? call.database.slot(of: []) : nil) else {
                 return schedule(ProbeJob(prepared))
             }
             if redis.redirects { try redis.redirect(slot, isRead: false, session) }
@@ -130,7 +132,9 @@ extension RedisConversation {
     private func send(_ prepared: PreparedProcedure, to slot: Slot) {
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
         let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite
-        submit(.procedure(prepared.procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
+        var procedure: Procedure = prepared.procedure
+        procedure.commitsAlone = session.tracking?.ignoresOwnWrites == true
+        submit(.procedure(procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
     }
 
     func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {

@@ -22,7 +22,8 @@ extension RedisConversation {
         if !info.isOnStrings, mayGather, mayContinue(in: slot) {
             gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll }
         }
-        if series.isJob { job = series }
+        // `order` cannot look at a script with many or large arguments.
+        if series.isJob || script != nil && isStrict { job = series }
         series.begin(self)
         if let script { paceScripts(sent: script.text.count, awaitsFirstRun: false) }
     }

@@ -22,6 +22,7 @@ extension TorcNode: RingView {
         }
     }
 
+    var mayHaveOlderNodes: Bool { ringNode.service.obstacleToNewRequests() != nil }
     func obstacle(toUsing level: FeatureLevel) -> String? { options.role == .gateway ? nil : ringNode.service.obstacle(level) }
 
     func role(asReplica: Bool) -> ReplicationRole { topology.role(asReplica: asReplica) }

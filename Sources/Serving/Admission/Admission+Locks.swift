@@ -21,6 +21,9 @@ extension Admission {
 
     func homes(of request: ForwardedRequest, in replica: Replica, awaited: Awaited?) -> [Slot] {
         let slot: Slot = request.slot
+        if let fetch = request.operation.fetch, let span = fetch.span, !fetch.isBrief {
+            return [slot] + lockTable.lockedSlots(of: replica).filter { span.indices.contains($0.index) }
+        }
         guard replica.spansRing else { return [slot] }
         let databases: [Database?] =
             switch request.operation {

@@ -28,6 +28,7 @@ package final class BusyNotices: ServingPart {
         for command in longCommands.commands { shards.insert(replicator.shard(of: command.request.slot)) }
         for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
+            refuseHeldByScripts(in: replica)
             for command in longCommands.commands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
             var renewed: Set<WaitQueue.Sender> = []
             admission.renewWaiting(in: replica) { held in
@@ -58,10 +59,32 @@ package final class BusyNotices: ServingPart {
 
     private func waitsForWork(_ held: HeldRequest, _ replica: Replica) -> Bool {
         let slot: Slot = held.request.slot
-        let holders: [Reservation] =
-            lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
+        // A fetch may wait for any slot of its span, or behind one that does.
+        if admission.queue.hasSpan(in: replica), held.request.operation.isStep {
+            return held.request.operation.fetch?.isBrief != true
+        }
+        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot)
+            || holders(against: held, replica).contains(where: isAtWork)
+    }
+
+    private func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
+        let slot: Slot = held.request.slot
+        return !replica.isWide || lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
             ? lockTable.reservations(in: slot) : keyLocks.holders(against: held, replica)
-        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || holders.contains(where: isAtWork)
+    }
+
+    /// The same rule as for a script that runs here, for one that runs at its client's node.
+    private func refuseHeldByScripts(in replica: Replica) {
+        func isOverdue(_ held: Reservation) -> Bool {
+            held.runsScript && !held.isPrepared && now.since(held.since) >= service.settings.busyAfter
+        }
+        guard reservations.all(in: replica).contains(where: isOverdue) else { return }
+        // The queue cannot be asked while it is filtered.
+        let refused: Set<RequestID> = Set(
+            admission.waiting(in: replica).filter { held in
+                holders(against: held, replica).contains { isOverdue($0) && $0.owner != held.request.operation.fetch?.owner }
+            }.map(\.request.request))
+        admission.refuseWaiting(in: replica) { refused.contains($0.request.request) ? .busy(Outcome.busyScript) : nil }
     }
 
     private func isAtWork(_ held: Reservation) -> Bool { reservations.isActive(held) && !held.isBrief }

@@ -10,6 +10,8 @@ struct Claim {
         case keys([RecordKey])
         /// Every key of the slot, present or missing.
         case slot(Slot)
+        /// The same for the shard's lowest slot, and for those with these indices.
+        case span(Range<Int>)
         case shard
     }
 
@@ -22,6 +24,9 @@ struct Claim {
 /// Invariants: while a transaction holds a key, nobody else changes it or its pages, and nobody reads it unless the lock is shared.
 /// A transaction waits only for older or prepared ones, and other work holds nothing while it waits. So there is no deadlock.
 final class KeyLocks: ServingPart {
+    /// A brief span waits for no reservation that is older than this.
+    private static let briefPatience: Duration = .milliseconds(200)
+
     /// Whether the request has to wait. If it need not, the younger reservations in its way have been ended.
     /// - Parameters:
     ///   - awaited: what an earlier run of its procedure has found locked.
@@ -39,14 +44,21 @@ final class KeyLocks: ServingPart {
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
         guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
         // The requests that have waited for a lock get it first.
-        if fetch.ticket == nil, slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch.owner, in: slot)
+        if fetch.ticket == nil,
+            slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch.owner, in: slot)
+                || yieldsToSpan(fetch.owner, replica)
         {
             return true
         }
         // A transaction that has lost its reservation is told so at once.
-        guard lockTable.mayBlock(slot, replica), fetch.ticket.map({ reservations.reservation($0, in: slot) != nil }) ?? true
+        guard fetch.span != nil || lockTable.mayBlock(slot, replica),
+            fetch.ticket.map({ reservations.reservation($0, in: slot) != nil }) ?? true
         else { return false }
-        return !endAll(holders(against: fetch, in: slot, replica), if: { fetch.owner < $0.owner }, replica)
+        let holders: [Reservation] = holders(against: fetch, in: slot, replica)
+        if fetch.span != nil, fetch.isBrief, holders.contains(where: { now.since($0.since) > Self.briefPatience }) {
+            return false
+        }
+        return !endAll(holders, if: { fetch.owner < $0.owner }, replica)
     }
 
     /// A part shows its keys only by running. One that is being prepared waits only for the end of the turn, or for a cut.
@@ -54,7 +66,7 @@ final class KeyLocks: ServingPart {
         switch step {
         case .run(let part, let isShared):
             slotLocks.isAnyFreed || executor.isTurnLong() || lockDrain.isUnderWay(in: replica)
-                || !isShared && admission.isStuck(replica)
+                || !isShared && admission.isStuck(replica) || yieldsToSpan(part.owner, replica)
                 || awaited.map { !wound(holdersOf: $0, for: part.owner, replica) } == true
         case .prepare(let part, let participants, let cut):
             !part.commands.isEmpty && (slotLocks.isAnyFreed || executor.isTurnLong())
@@ -69,7 +81,7 @@ final class KeyLocks: ServingPart {
         let yields: Bool = slots.contains {
             reservations.mustPause(in: $0) || queue.hasClaim(on: $0) && yieldsToClaim(owner, in: $0)
         }
-        return !yields && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
+        return !yields && !yieldsToSpan(owner, replica) && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
     }
 
     private func wound(holdersOf claim: Claim, for owner: TransactionID, _ replica: Replica) -> Bool {
@@ -83,6 +95,11 @@ final class KeyLocks: ServingPart {
             && lockTable.reservations(in: slot).allSatisfy { $0.isPrepared || $0.owner < owner }
     }
 
+    /// The same for a request that needs many slots of the shard.
+    private func yieldsToSpan(_ owner: TransactionID, _ replica: Replica) -> Bool {
+        admission.queue.hasSpan(in: replica) && reservations.all(in: replica).allSatisfy { $0.isPrepared || $0.owner < owner }
+    }
+
     /// The reservations that a waiting request waits for.
     func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
         let request: ForwardedRequest = held.request
@@ -90,10 +107,10 @@ final class KeyLocks: ServingPart {
         return (held.awaited?.claim ?? claim(of: request, replica)).map { holders(against: $0, replica) } ?? []
     }
 
-    private func holders(against fetch: SlotFetch, in slot: Slot, _ replica: Replica) -> [Reservation] {
+    func holders(against fetch: SlotFetch, in slot: Slot, _ replica: Replica) -> [Reservation] {
         let keys: [RecordKey]? = fetch.lockedKeys(in: slot)?.map { RecordKey(slot: slot, name: $0) }
-        let claim: Claim = Claim(
-            scope: keys.map(Claim.Scope.keys) ?? .slot(slot), isWrite: !fetch.isShared && !has(.shareKeyLocks))
+        let scope: Claim.Scope = fetch.span.map { .span($0.indices) } ?? keys.map(Claim.Scope.keys) ?? .slot(slot)
+        let claim: Claim = Claim(scope: scope, isWrite: !fetch.isShared && !has(.shareKeyLocks))
         return holders(against: claim, replica).filter { $0.owner != fetch.owner || $0.isPrepared }
     }
 
@@ -109,9 +126,18 @@ final class KeyLocks: ServingPart {
             switch claim.scope {
             case .keys(let keys): keys.flatMap { key in lockTable.reservations(in: key.slot).filter { $0.holds(key.name) } }
             case .slot(let slot): lockTable.reservations(in: slot).filter(\.holdsAnyKey)
-            case .shard: lockTable.heldSlots(of: replica).flatMap(lockTable.reservations).filter(\.holdsAnyKey)
+            case .span(let indices): holders(ofSlotsWhere: { indices.contains($0.index) || $0 == replica.firstSlot }, replica)
+            case .shard: holders(ofSlotsWhere: { _ in true }, replica)
             }
         return claim.isWrite ? found : found.filter { !$0.isShared }
+    }
+
+    /// Has each reservation once, although a span is in hundreds of slots.
+    private func holders(ofSlotsWhere isWanted: (Slot) -> Bool, _ replica: Replica) -> [Reservation] {
+        var seen: Set<Version> = []
+        return lockTable.heldSlots(of: replica).filter(isWanted).flatMap(lockTable.reservations).filter {
+            $0.holdsAnyKey && seen.insert($0.ticket).inserted
+        }
     }
 
     /// Nil if the request uses no key, or shows its keys only by running.
@@ -171,7 +197,12 @@ extension Operation {
 }
 
 extension SlotFetch {
-    fileprivate var claimsSlot: Bool { if case .keys = walk { true } else { locksSlot } }
+    fileprivate var claimsSlot: Bool {
+        switch walk {
+        case .keys, .census: true
+        case .pages, nil: locksSlot || span != nil
+        }
+    }
 
     /// Nil if it locks the slot. A page needs no lock, since its head has one.
     func lockedKeys(in slot: Slot) -> [[UInt8]]? { claimsSlot ? nil : names.filter { Space(of: $0, in: slot) != .pages } }

@@ -139,8 +139,8 @@ package final class Parking: ServingPart {
         switch request.operation {
         case .get, .write: return [RecordKey(slot: request.slot, name: request.key)]
         case .procedure(let procedure) where request.operation.isOf(request.slot, replica):
-            return (executor.runner?.declaredNames(of: procedure) ?? []).map {
-                RecordKey(slot: replica.spansRing ? procedure.database.slot(of: $0) : request.slot, name: $0)
+            return (executor.runner?.declaredKeys(of: procedure, in: service.layout) ?? []).map { key, database in
+                RecordKey(slot: replica.spansRing ? database.slot(of: key) : request.slot, name: database.name(of: key))
             }.filter { replica.holds($0.slot) }
         case .procedure, .query, .batch, .relocation, .crossSlot: return []
         }

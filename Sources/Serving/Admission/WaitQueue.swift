@@ -10,8 +10,9 @@ struct HeldRequest {
     var since: Instant
     var awaited: Awaited?
 
-    /// True if it needs all keys of its slot.
-    var claimsSlot: Bool { if case .slot = awaited?.claim?.scope { true } else { request.operation.claimsSlot } }
+    /// True if it needs all keys of its slot, and waits for no other. A span may wait for a transaction that wants this slot next.
+    var claimsSlot: Bool { if case .slot = awaited?.claim?.scope { true } else { request.operation.claimsSlot && span == nil } }
+    var span: SlotFetch.Span? { request.operation.fetch?.span }
 }
 
 /// What a procedure has come upon while it ran, and found locked.
@@ -62,6 +63,7 @@ final class WaitQueue {
         /// The number of requests of each sender, in a wide shard.
         fileprivate var senders: [Sender: Int]?
         fileprivate var isPartial: Bool = false
+        fileprivate var spanCount: Int = 0
         /// How many fetches the first request has waited for, and since when.
         var fetches: (count: Int, since: Instant) = (0, .zero)
 
@@ -98,6 +100,8 @@ final class WaitQueue {
     @inline(__always)
     func hasAny(in slot: Slot) -> Bool { hasSlots && slots[slot] != nil }
     func hasClaim(on slot: Slot) -> Bool { hasSlots && slots[slot]?.claims ?? 0 > 0 }
+    /// Whether a fetch waits that needs many slots of the shard.
+    func hasSpan(in replica: Replica) -> Bool { self[replica]?.spanCount ?? 0 > 0 }
     subscript(replica: Replica) -> Line? { hasAny(in: replica) ? lines[Key(replica.shard)] : nil }
     subscript(key: Key) -> Line? { lines[key] }
 
@@ -154,6 +158,7 @@ final class WaitQueue {
 
     private func count(_ held: HeldRequest, in line: Line, by difference: Int) {
         line.count(held, by: difference)
+        if held.span != nil { line.spanCount += difference }
         guard line.isPartial, case let (all, claims) = slots[held.request.slot] ?? (0, 0) else { return }
         slots[held.request.slot] = all + difference > 0 ? (all + difference, claims + (held.claimsSlot ? difference : 0)) : nil
         hasSlots = !slots.isEmpty

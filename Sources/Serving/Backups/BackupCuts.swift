@@ -119,7 +119,7 @@ final class BackupCuts: ServingPart {
     func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
         switch step {
         case .prepare(_, _, let effects), .decide(_, let effects, _, _): holdsBack(cut: effects.cut, replica)
-        case .fetch, .renew, .validate, .release, .bundle: false
+        case .fetch, .renew, .validate, .release, .markCut, .bundle: false
         }
     }
 
@@ -137,10 +137,13 @@ final class BackupCuts: ServingPart {
         return true
     }
 
-    /// Gives the shards that a split or merge will make the highest mark of these.
+    /// Gives the shards that a split or merge will make the highest mark of these. A split also passes the open cuts, since its shards
+    /// could no longer be marked with them at one moment.
     func passMarks(of replicas: [Replica], to firstSlots: [Slot]) {
         let (marks, replica): ([UInt64], Replica) = (replicas.map(latestMark), replicas[0])
-        guard let highest = marks.max(), !has(.reshapeWithoutCutMarks), highest > marks[0] || highest > 0 && firstSlots.count > 1,
+        let open: [UInt64] = firstSlots.count > 1 ? cuts.known.filter { !$0.cut.isClosed }.map(\.cut.number) : []
+        guard let highest = (marks + open).max(), !has(.reshapeWithoutCutMarks),
+            highest > marks[0] || highest > 0 && firstSlots.count > 1,
             let version = replica.nextVersion
         else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft

@@ -16,6 +16,7 @@ extension Participant {
                 : isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .prepareUnreserved)
         case .decide(let ticket, let effects, _, _):
             !effects.isStaged && (isTooLate(effects, replica) || !holds(ticket, in: slot, replica, unless: .decideUnreserved))
+        case .markCut(let ticket, _): reservations.reservation(ticket, in: slot) == nil
         case .fetch, .renew, .validate, .release, .bundle: false
         }
     }
@@ -48,6 +49,12 @@ extension Participant {
             guard decide(effects, under: SlotLock.ID(slot: slot, version: ticket), others, replica, draft) else { break }
             answer = .written(reply.map { .reply($0) } ?? .none)
             if let request, let reply { executor.keepIfLong(reply, to: request) }
+        case .markCut(let ticket, let number):
+            backupCuts.note(Cut(number: number))
+            backupCuts.raise(CutMark(number: number), in: draft, replica)
+            // A cold mark makes the step run again.
+            if !cold.hasMissed { reservations.release(ticket, in: slot, replica) }
+            answer = .written()
         case .fetch, .renew, .validate, .release, .bundle: break
         }
         writeSets.finish(of: replica)

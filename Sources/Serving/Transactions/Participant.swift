@@ -11,7 +11,8 @@ import TorcWire
 final class Participant: ServingPart {
     /// Strings from this size on are sent only on demand.
     private static let elidedBytesMin: Int = 16 << 10
-    private static let namesPerWalkMax: Int = 512
+
+    private lazy var surveyor: Surveyor = attached(Surveyor(replicator))
 
     func serve(
         _ step: CrossSlotStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool
@@ -31,7 +32,7 @@ final class Participant: ServingPart {
             }
         case .validate: if !has(.skipReadValidation) { outcome = .refused(.interrupted) }
         case .bundle(let step): return service.voter.serve(step, request, from: origin, replica, isAttempt: isAttempt)
-        case .prepare, .decide: outcome = .refused(.interrupted)
+        case .prepare, .decide, .markCut: outcome = .refused(.interrupted)
         }
         responder.respond(.outcome(outcome), to: request.number, at: origin)
     }
@@ -41,40 +42,56 @@ final class Participant: ServingPart {
         guard Operation.crossSlot(.fetch(fetch)).isOf(slot) else { return .refused(.otherSlot) }
         let known: Reservation? = fetch.ticket.flatMap { reservations.reservation($0, in: slot) }
         guard fetch.ticket == nil || known != nil else { return .refused(.interrupted) }
+        // Its coordinator does not know the shard yet, and would count that once for each of its slots.
+        if fetch.walk == .census(.zero), fetch.span == nil, replica.isWide { return .refused(.interrupted) }
+        if let span = fetch.span, known == nil, let refusal = refusal(of: fetch, span, in: slot, replica) { return refusal }
         guard var answer = cold.attempt(if: isAttempt, { read(fetch, in: slot, of: replica) }) else { return nil }
         guard failure == nil else { return .unavailable(responder.failureReason) }
         guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
-        let held: Reservation = known ?? reservations.reserve(slot, of: replica, for: fetch.owner, from: origin)
-        held.onFetch(isBrief: fetch.isBrief, at: now)
-        if replica.isWide { held.lock(fetch.lockedKeys(in: slot), isShared: fetch.isShared) }
+        let held: Reservation = known ?? reservations.reserve(slot, of: replica, for: fetch, from: origin)
+        held.onFetch(isBrief: fetch.isBrief, runsScript: fetch.runsScript, at: now)
+        if replica.isWide, fetch.span == nil || fetch.isBrief || !has(.listUnlocked) {
+            held.lock(fetch.lockedKeys(in: slot), isShared: fetch.isShared)
+        }
         answer.ticket = held.ticket
         return .answer(.fetched(answer))
+    }
+
+    /// The gate lets a brief span pass locks that would keep it waiting, since its transaction holds all other shards.
+    private func refusal(of fetch: SlotFetch, _ span: SlotFetch.Span, in slot: Slot, _ replica: Replica) -> Outcome? {
+        guard replica.isWide, span.epoch == replica.epoch, slot == replica.firstSlot else { return .refused(.interrupted) }
+        let locked: Slot? =
+            lockTable.lockedSlots(of: replica).first {
+                span.indices.contains($0.index) && !(fetch.isShared && isOnlyRead($0, replica))
+            }
+            ?? keyLocks.holders(against: fetch, in: slot, replica).first?.slot
+        return locked.map { .busy(admission.lockReason(in: $0, replica) ?? "slot \($0) is locked") }
+    }
+
+    private func isOnlyRead(_ slot: Slot, _ replica: Replica) -> Bool {
+        lockTable.longCommand(at: slot)?.procedure.isWrite == false && !lockTable.hasStoredLock(at: slot, replica)
     }
 
     private func read(_ fetch: SlotFetch, in slot: Slot, of replica: Replica) -> FetchAnswer {
         var answer: FetchAnswer = FetchAnswer(position: replica.log.position, time: wallTime)
         if !replicator.acceptsAllData || memory.isAnyDatabaseFull {
             answer.shortage = memory.shortage(in: replica, for: .set(value: [], ttlMilliseconds: nil))
-            answer.memoryRefusal = memory.refusal(in: .zero)
+            answer.memoryRefusal = fetch.databases(in: slot).lazy.compactMap(memory.refusal).first
         }
         if !has(.ignoreCuts) { answer.cut = backupCuts.latestCut }
         answer.isWatchBroken = fetch.watches.contains { watchHistory.wasThere($0.key, since: $0.position, in: slot) }
         var bytes: Int = 0
         for name in fetch.names {
             guard bytes < Limits.piecePayloadMax else { break }
-            let item: FetchAnswer.Item = item(name, in: slot, isWhole: fetch.wantsLongValues)
+            let item: FetchAnswer.Item = item(name, in: slot, for: fetch)
             answer.items.append(item)
             bytes += name.count + (item.entry?.value.count ?? 0)
         }
-        switch fetch.walk {
-        case nil: break
-        case .pages(let id): addPages(of: id, after: fetch.after, in: slot, to: &answer)
-        case .keys(let prefix): addKeys(withPrefix: prefix, after: fetch.after, in: slot, to: &answer)
-        }
+        surveyor.walk(fetch, in: slot, of: replica, to: &answer)
         return answer
     }
 
-    private func item(_ name: [UInt8], in slot: Slot, isWhole: Bool) -> FetchAnswer.Item {
+    private func item(_ name: [UInt8], in slot: Slot, for fetch: SlotFetch) -> FetchAnswer.Item {
         var entry: Entry? = keyspace.verifiedEntryOrExpired(name, in: slot)
         guard let database = Database(of: name, in: slot) else { return FetchAnswer.Item(name: name, entry: entry) }
         // Send a flushed key as expired, since a write that replaces it must free its pages.
@@ -86,36 +103,15 @@ final class Participant: ServingPart {
             entry = Entry(flushed.content, version: .zero, timestamp: flushed.timestamp, expiry: longAgo)
         }
         let isLive: Bool = entry?.isExpired(at: wallTime) == false
-        _ = memory.noteRead(name, in: slot, found: isLive ? entry : nil)
-        guard let entry, !entry.isCollection, entry.value.count >= Self.elidedBytesMin, !isWhole || !isLive else {
-            return FetchAnswer.Item(name: name, entry: entry)
+        var item: FetchAnswer.Item = FetchAnswer.Item(name: name, entry: entry)
+        if let entry, !entry.isCollection, entry.value.count >= Self.elidedBytesMin, !fetch.wantsLongValues || !isLive {
+            let empty: Entry = Entry(.plain([]), version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry)
+            item = FetchAnswer.Item(name: name, entry: empty, isElided: isLive)
         }
-        let empty: Entry = Entry(.plain([]), version: entry.version, timestamp: entry.timestamp, expiry: entry.expiry)
-        return FetchAnswer.Item(name: name, entry: empty, isElided: isLive)
-    }
-
-    private func addPages(of id: CollectionID, after: [UInt8]?, in slot: Slot, to answer: inout FetchAnswer) {
-        let list: NamePage = names(withPrefix: id.name(in: .pages, of: slot), after: after, in: slot)
-        var bytes: Int = 0
-        for name in list.names {
-            guard bytes < Limits.piecePayloadMax else { return answer.after = answer.walked.last?.name }
-            let page: Entry? = keyspace.verifiedEntryOrExpired(name, in: slot)
-            answer.walked.append(FetchAnswer.Item(name: name, entry: page))
-            bytes += page?.value.count ?? 0
+        if fetch.wantsUses, isLive, let entry {
+            item.use = name.withUnsafeBytes { service.accesses.use(of: $0, in: slot, writtenAt: entry.timestamp) }
         }
-        answer.after = list.next
-    }
-
-    private func addKeys(withPrefix prefix: [UInt8], after: [UInt8]?, in slot: Slot, to answer: inout FetchAnswer) {
-        let list: NamePage = names(withPrefix: prefix, after: after, in: slot)
-        answer.walked = list.names.filter { Database(of: $0, in: slot) == .zero }.map { FetchAnswer.Item(name: $0, entry: nil) }
-        answer.after = list.next
-    }
-
-    private func names(withPrefix prefix: [UInt8], after: [UInt8]?, in slot: Slot) -> NamePage {
-        let replica: Replica = replica(slot)
-        let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
-        defer { view.draft.end() }
-        return view.names(withPrefix: prefix, in: slot, after: after, countMax: Self.namesPerWalkMax)
+        if !fetch.isInspection { _ = memory.noteRead(name, in: slot, found: isLive ? entry : nil) }
+        return item
     }
 }

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 
 /// What one cross-slot transaction holds in one slot: some keys in a wide shard, and otherwise the whole slot. A part of a parallel
-/// commit has one reservation for all its slots. It is in memory only, and costs no write.
+/// commit has one reservation for all its slots, and so has a span. It is in memory only, and costs no write.
 ///
 ///     reserved ── prepare ──▶ prepared, under a `SlotLock` ── commit or abort ──▶ (gone)
 ///        └── validate, release, decide; an older transaction, silence, a new leader ──▶ (gone)
@@ -10,7 +10,7 @@ import TorcModel
 /// Invariant: a ticket that is lost never returns. So a step that finds its ticket knows that nothing has changed of what was fetched.
 final class Reservation {
     let slot: Slot
-    /// Nil unless it belongs to a parallel commit. They may repeat.
+    /// Nil unless it belongs to a parallel commit or a span. They may repeat.
     let otherSlots: [Slot]?
     let ticket: Version
     let owner: TransactionID
@@ -19,6 +19,7 @@ final class Reservation {
     private(set) var heardAt: Instant
     private(set) var isPrepared: Bool = false
     private(set) var isBrief: Bool = false
+    private(set) var runsScript: Bool = false
     /// True if others may read its keys.
     private(set) var isShared: Bool = false
     /// Their hashes: keys that collide only wait for each other needlessly. Nil stands for all keys of the slot.
@@ -51,7 +52,9 @@ final class Reservation {
     func lock(hashes: [UInt64], isShared: Bool) { (keys, self.isShared) = (Set(hashes), isShared) }
 
     func renew(at now: Instant) { heardAt = now }
-    func onFetch(isBrief: Bool, at now: Instant) { (self.isBrief, heardAt) = (isBrief, now) }
+    func onFetch(isBrief: Bool, runsScript: Bool = false, at now: Instant) {
+        (self.isBrief, self.runsScript, heardAt) = (isBrief, runsScript, now)
+    }
     func onPrepared() { isPrepared = true }
 
     func add(_ newEvents: [NameEvent], at now: Instant) {

@@ -45,14 +45,16 @@ package final class Reservations: ServingPart {
     }
 
     /// - Precondition: the gate has let the fetch pass.
-    func reserve(_ slot: Slot, of replica: Replica, for owner: TransactionID, from origin: Origin) -> Reservation {
-        for known in lockTable.reservations(in: slot) {
-            if known.owner == owner, !known.isPrepared { return known }
+    func reserve(_ slot: Slot, of replica: Replica, for fetch: SlotFetch, from origin: Origin) -> Reservation {
+        for known in lockTable.reservations(in: slot) where fetch.span == nil {
+            if known.owner == fetch.owner, !known.isPrepared, known.otherSlots == nil { return known }
             if !replica.isWide { lockTable.remove(known, replica) }
         }
         replicator.check(lockTable.longCommand(at: slot) == nil, "no reservation begins under a long command")
         let coordinator: NodeID = replicator.peers[origin]?.member?.node ?? me.node
-        return add(Reservation(issueTicket(in: replica), in: slot, for: owner, at: coordinator, now: now), replica)
+        let others: [Slot]? = fetch.span.map { span in replica.slots.filter { span.indices.contains($0.index) && $0 != slot } }
+        return add(
+            Reservation(issueTicket(in: replica), in: slot, and: others, for: fetch.owner, at: coordinator, now: now), replica)
     }
 
     /// Locks the keys of a part of a parallel commit.

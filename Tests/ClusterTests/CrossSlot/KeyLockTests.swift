@@ -150,7 +150,8 @@ final class KeyLockTests: XCTestCase {
 
     /// - Returns: what became of a transaction after a cut while one before it was prepared, and of a late one before it.
     private func transactionsAroundACut() -> (after: Outcome?, late: Outcome?) {
-        _ = ring.ask(.query(.openCut))
+        // As in a ring that is being converted, where no shard is marked when a cut opens.
+        ring.nodes.turn(ring.leader) { _ = $0.service.backupCuts.openCut() }
         let (home, before, after, late) = (lock("{db2}home"), lock("{db1}a"), lock("{db1}b", age: 6), lock("{db1}c", age: 7))
         XCTAssertEqual(
             soon(step(.prepare(before.version, home: home, setting("{db1}a", cut: 10)), in: before.slot))?.mayHaveWritten, true)

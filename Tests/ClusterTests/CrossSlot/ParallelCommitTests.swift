@@ -150,7 +150,10 @@ final class ParallelCommitTests: XCTestCase {
         #endif
     }
 
-    func test_commandThatNeedsAnotherSlot_takesTheGeneralRoute() {
+    func test_commandThatNeedsAnotherSlot_fetchesItsKeys_andVotes() {
         XCTAssertEqual(run("set {db1}a 1; rename {db1}a {db2}b; incr {db2}b"), "+OK +OK :2")
+        XCTAssertEqual(ring.leader.node?.service.votes.isEmpty, false)
+        XCTAssertTrue(areVotesGone)
+        XCTAssertEqual(values, "*2 $-1 2")
     }
 }

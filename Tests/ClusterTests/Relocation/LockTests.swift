@@ -145,14 +145,6 @@ final class LockTests: XCTestCase {
         XCTAssertEqual(values, [[0], [1]])
     }
 
-    func test_move_isATransaction() throws {
-        let node = try XCTUnwrap(nodes.hosts[0].node)
-        ask(.delete, 1)
-        XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0)?.mayHaveWritten, true)
-        XCTAssertEqual(values, [nil, [0]])
-        XCTAssertEqual(node.coordinator.crossSlot.counts.completed, 1)
-    }
-
     func test_move_ofALargeCollection_isStreamed() {
         let head = CollectionHead(.list, id: CollectionID(version: .zero, number: 1), pageBytes: 2 << 20)
         var bytes = [UInt8](repeating: 0, count: head.bytes)
@@ -161,7 +153,6 @@ final class LockTests: XCTestCase {
         ask(.delete, 1)
         XCTAssertEqual(ask(.relocation(.whole(.move(places[0], to: places[1]))), 0)?.mayHaveWritten, true)
         XCTAssertEqual(values.map { $0 != nil }, [false, true])
-        XCTAssertEqual(nodes.hosts[0].node?.coordinator.crossSlot.counts.runs, 1, "its pages were not fetched")
     }
 
     func test_move_ofTooMuch_isRefused() {

@@ -114,7 +114,7 @@ final class CommandTableTests: XCTestCase {
             } write: { name, _ in
                 written.insert(database.key(of: name))
             }
-            XCTAssertNotNil(outcome.procedureReply, sample)
+            XCTAssertEqual(outcome.procedureReply == nil, info.name == "move", "\(sample): only MOVE leaves its slot")
             XCTAssertEqual(Set(info.name == "move" ? [] : info.keys(of: command)), read.union(written), sample)
             if !written.isEmpty { XCTAssertTrue(info.isWrite, sample) }
             XCTAssertEqual(info.isWrite, info.page(of: command)?.flags.contains("readonly") == false, sample)

@@ -35,7 +35,7 @@ final class SessionTests: XCTestCase {
     }
 
     func test_queue_brokenByAnUnknownCommandOrArity_isNotDone() throws {
-        for broken in ["NOSUCH", "GET", "SET a", "FLUSHALL", "WAIT 0", "CONFIG NOSUCH"] {
+        for broken in ["NOSUCH", "GET", "SET a", "READONLY", "WAIT 0", "CONFIG NOSUCH"] {
             XCTAssertEqual(try client("MULTI"), "+OK")
             XCTAssertEqual(try client("SET a 1"), "+QUEUED")
             XCTAssertTrue(try client(broken).hasPrefix("-ERR "), broken)
@@ -177,11 +177,10 @@ final class SessionTests: XCTestCase {
         XCTAssertEqual(client.session.name, [])
     }
 
-    func test_transaction_ofTwoDatabases_isRefusedAndSelectsNothing() throws {
+    func test_transaction_thatWatchesTwoDatabases_isRefused() throws {
         let client = TestSession()
-        for command in ["MULTI", "SET a 1", "SELECT 1", "SET b 1"] { _ = try client(command) }
-        XCTAssertEqual(try client("EXEC"), "-ERR a transaction or script can use the keys of one database only")
-        XCTAssertEqual(client.session.database, .zero)
+        for command in ["WATCH a", "SELECT 1", "WATCH b", "MULTI", "SET b 1"] { _ = try client(command) }
+        XCTAssertEqual(try client("EXEC"), "-ERR a transaction can watch the keys of one database only")
     }
 
     func test_otherDatabases_whereTheNodeRedirects_areRefused() throws {

@@ -39,7 +39,8 @@ final class TestSession {
         case .split(let split): run(split).write(to: &writer)
         case .procedure(let call): run(call, &writer)
         case .watch(let keys):
-            session.watch(keys.map { RedisSession.Watched(key: $0, version: shared.memory.entry($0)?.version) })
+            let database = session.database
+            session.watch(keys.map { RedisSession.Watched(key: $0, in: database, version: shared.memory.entry($0)?.version) })
             writer.ok()
         case .wait(let replicas, let patience):
             writer.simple("wait for \(replicas), \(patience.map { "\($0.components.seconds) s" } ?? "without end")")

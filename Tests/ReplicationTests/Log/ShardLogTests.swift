@@ -31,7 +31,8 @@ final class ShardLogTests: XCTestCase {
     }
 
     func test_exceeds_countsOnlyTheEntriesInItsRange() {
-        let (log, size) = (log(9), entry(1, 1).size)
+        let log = log(9)
+        let size = entry(1, 1).size
         XCTAssertTrue(log.exceeds(size, after: version(1, 2), through: version(1, 5)))
         XCTAssertFalse(log.exceeds(size, after: version(1, 2), through: version(1, 4)))
         XCTAssertFalse(log.exceeds(0, after: version(1, 6), through: version(1, 4)))

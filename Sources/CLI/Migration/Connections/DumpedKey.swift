@@ -12,6 +12,8 @@ struct DumpedKey {
     /// In Unix milliseconds.
     let expiry: UInt64?
 
+    init(name: [UInt8], payload: [UInt8], expiry: UInt64?) { (self.name, self.payload, self.expiry) = (name, payload, expiry) }
+
     /// - Returns: nil if the key is not there.
     /// - Parameter expiry: as PEXPIRETIME gives it.
     init?(_ name: [UInt8], dump: RedisReply, expiry: Int64?) {

@@ -5,12 +5,23 @@ import TorcBase
 /// A part that cannot go ahead is refused for good: with `interrupted` if another attempt may succeed, and with `otherSlot` if its
 /// commands need the general route.
 package enum BundleStep: Equatable, Sendable {
-    /// One shard's share of the commands.
+    /// A reservation under which a transaction has fetched, and what it changes in that slot.
+    package struct Holding: Equatable, Sendable {
+        package let lock: SlotLock.ID
+        package var effects: SlotEffects
+
+        package init(_ lock: SlotLock.ID, _ effects: SlotEffects = SlotEffects()) { (self.lock, self.effects) = (lock, effects) }
+    }
+
+    /// One shard's share of a transaction: either commands, or the effects that its coordinator has computed.
     package struct Part: Equatable, Sendable {
         package let owner: TransactionID
         /// The part is valid in no other epoch of the shard.
         package let epoch: Epoch
         package var commands: CommandList = CommandList()
+        package var holdings: [Holding] = []
+        /// True if the keyspace events of the commands come back with their replies, for the coordinator to publish.
+        package var returnsEvents: Bool = false
 
         package init(of owner: TransactionID, in epoch: Epoch) { (self.owner, self.epoch) = (owner, epoch) }
     }
@@ -28,8 +39,8 @@ package enum BundleStep: Equatable, Sendable {
     case validate(RequestID)
     /// Ends a run that will not be prepared.
     case release(RequestID)
-    /// Stores the shard's `Vote`. With commands it runs them first and waits for no key; without, it takes the effects of `run`. The
-    /// only participant applies its effects instead.
+    /// Stores the shard's `Vote`. With commands it runs them first and waits for no key. With holdings it replaces their reservations,
+    /// and with neither it takes the effects of `run`. The only participant applies its effects instead.
     /// - Parameter cut: the transaction comes after every `Cut` up to this number.
     case prepare(Part, participants: [Slot], cut: UInt64)
     /// Applies the vote's effects, and deletes the votes of earlier transactions.
@@ -68,16 +79,29 @@ package struct RunAnswer {
 
 // All of this is on the wire: do not change it.
 
+extension BundleStep.Holding: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(lock)
+        writer.write(effects)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(reader.read(), reader.read()) }
+}
+
 extension BundleStep.Part: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(owner)
         writer.write(epoch)
         writer.write(commands)
+        writer.write(holdings)
+        writer.write(returnsEvents)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         try self.init(of: reader.read(), in: reader.read())
         commands = try reader.read()
+        holdings = try reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
+        returnsEvents = try reader.readBool()
     }
 }
 

@@ -48,7 +48,7 @@ extension ProcedureView {
             next: found.count > countMax ? found[countMax - 1].name : nil)
     }
 
-    func slotWithKeys(from start: Int) -> Slot? {
+    func slotWithKeys(from start: Int, withPrefix _: [UInt8] = []) -> Slot? {
         hasScanned = true
         let stored: Slot? = isTableFlushed(.zero) ? nil : replica.wide?.occupied.first(from: start)
         return [stored, newNames().firstSlot(from: start)].compactMap(\.self).min()
@@ -125,7 +125,9 @@ extension ProcedureView {
 
     func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { service.keyQueries.mark(of: name, in: slot) }
 
-    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { service.keyQueries.resume(at: mark, in: slot) }
+    func resume(at mark: KeyMark, in slot: Slot, withPrefix _: [UInt8]) -> [UInt8]? {
+        service.keyQueries.resume(at: mark, in: slot)
+    }
 
     func occupiedDatabases() -> Set<Database> {
         hasScanned = true

@@ -4,7 +4,8 @@ import TorcReplication
 
 /// Reports what writes did to keys: as keyspace events (`onKeyEvent`), and to the caches of clients (`changes`).
 ///
-/// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit.
+/// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit. Those of
+/// a parallel commit are published by its coordinator instead.
 package final class KeyEvents: ServingPart {
     /// The events of a write in the log.
     private struct PendingEvents {
@@ -19,7 +20,7 @@ package final class KeyEvents: ServingPart {
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     /// True if anybody hears of changes, by events or by invalidations.
-    package var areReported: Bool { notesEvents || changes != nil }
+    var areReported: Bool { notesEvents || changes != nil }
     private var pendingEvents: [PendingEvents] = []
     /// True if committed events are left for the next turn.
     private(set) var hasUnpublishedEvents: Bool = false
@@ -60,15 +61,18 @@ package final class KeyEvents: ServingPart {
                 if !hasEpochEnded { pendingEvents.append(item) }
                 continue
             }
-            for event in item.events.prefix(Self.eventsPerTurnMax) {
-                guard let database = Database(of: event.name, in: event.slot ?? replica.firstSlot) else { continue }
-                onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
-            }
+            for event in item.events.prefix(Self.eventsPerTurnMax) { publish(event, in: replica.firstSlot) }
             guard item.events.count > Self.eventsPerTurnMax else { continue }
             item.events.removeFirst(Self.eventsPerTurnMax)
             pendingEvents.append(item)
             cutShort.insert(replica.shard)
         }
+    }
+
+    /// - Parameter slot: where the event is from, unless it names its slot. Nil stands for a key of the sharded database 0.
+    package func publish(_ event: NameEvent, in slot: Slot? = nil) {
+        guard let database = Database(of: event.name, in: event.slot ?? slot ?? Slot(key: event.name)) else { return }
+        onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
     }
 
     func discardEvents(of replica: Replica) {

@@ -30,7 +30,9 @@ final class GatedView: SlotView {
     func enter(_ database: Database) -> Bool { gate.pass { view.enter(database) } ?? false }
     func occupiedDatabases() -> Set<Database> { gate.pass(view.occupiedDatabases) ?? [] }
     func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { gate.pass { view.mark(of: name, in: slot) } ?? nil }
-    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? { gate.pass { view.resume(at: mark, in: slot) } ?? nil }
+    func resume(at mark: KeyMark, in slot: Slot, withPrefix prefix: [UInt8]) -> [UInt8]? {
+        gate.pass { view.resume(at: mark, in: slot, withPrefix: prefix) } ?? nil
+    }
     func randomName(of database: Database) -> [UInt8]? { gate.pass { view.randomName(of: database) } ?? nil }
     func obstacle(to level: FeatureLevel) -> String? { gate.pass { view.obstacle(to: level) } ?? nil }
     func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
@@ -81,7 +83,7 @@ final class GatedView: SlotView {
         draft.newNames?.update(from: draft)
     }
 
-    func slotWithKeys(from start: Int) -> Slot? {
+    func slotWithKeys(from start: Int, withPrefix _: [UInt8]) -> Slot? {
         updateNewNames()
         return gate.pass { view.slotWithKeys(from: start) } ?? nil
     }

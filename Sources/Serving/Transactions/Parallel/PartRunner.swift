@@ -19,7 +19,7 @@ final class PartRunner: ServingPart {
     private static let commandsPerClockRead: Int = 256
 
     /// - Returns: nil if the commands need the general route.
-    func run(_ commands: CommandList, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
+    func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
         guard let runner = executor.runner, !isWrite || hasRoom(replica) else { return nil }
         let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
         let draft: Draft = view.draft
@@ -29,13 +29,34 @@ final class PartRunner: ServingPart {
         }
         if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
         var intent: Vote.Intent = Vote.Intent()
-        guard let replies = run(commands, by: runner, on: view, replica, slots: &intent.slots) else { return nil }
+        guard let replies = run(part, by: runner, on: view, replica, slots: &intent.slots) else { return nil }
         // A collection that was made and deleted here leaves no head by which the commit could find its pages.
         if isWrite, draft.makesPages { draft.noteGarbage() }
-        intent.keys = draft.entries.compactMap { $0.database == nil ? nil : XXH3.hash($0.name) }
+        intent.keys = Self.keyHashes(in: draft)
         if isWrite { intent.changes = draft.packedChanges }
         let conflict: Claim? = keyLocks.conflict(of: view, isWrite: isWrite, replica)
         return Result(replies: replies.bytes, intent: intent, events: draft.events ?? [], conflict: conflict)
+    }
+
+    /// The same for effects that the coordinator has computed. Only the keys that change need to stay locked.
+    func adopt(_ holdings: [BundleStep.Holding], anchor: Slot, _ replica: Replica) -> Result {
+        let draft: Draft = writeSets.begin(replica.log.position, in: anchor, of: replica).draft
+        defer { draft.end() }
+        var (intent, events): (Vote.Intent, [NameEvent]) = (Vote.Intent(), [])
+        for holding in holdings where !holding.effects.changes.isEmpty {
+            let slot: Slot = holding.lock.slot
+            intent.slots.append(slot)
+            for item in holding.effects.changes {
+                draft.make(LogEntry.KeyedChange(key: item.key, change: item.change, slot: slot))
+            }
+            events += holding.effects.events.map { NameEvent(kind: $0.kind, name: $0.name, slot: slot) }
+        }
+        (intent.keys, intent.changes) = (Self.keyHashes(in: draft), draft.packedChanges)
+        return Result(replies: [], intent: intent, events: events, conflict: nil)
+    }
+
+    private static func keyHashes(in draft: Draft) -> [UInt64] {
+        draft.entries.compactMap { $0.database == nil ? nil : XXH3.hash($0.name) }
     }
 
     private func hasRoom(_ replica: Replica) -> Bool {
@@ -44,18 +65,22 @@ final class PartRunner: ServingPart {
     }
 
     private func run(
-        _ commands: CommandList, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica, slots: inout [Slot]
+        _ part: BundleStep.Part, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica, slots: inout [Slot]
     ) -> ProcedureReply? {
         let (lockTable, writeSets, draft): (LockTable, WriteSets, Draft) = (lockTable, writeSets, view.draft)
         var replies: ProcedureReply = ProcedureReply(capacity: 256)
         var (count, lookups, misses): (Int, UInt32, UInt32) = (0, 0, 0)
-        let isWhole: Bool = commands.forEach { item in
+        let isWhole: Bool = part.commands.forEach { item in
             count += 1
             guard replica.holds(item.slot), !lockTable.isLocked(at: item.slot, replica) else { return false }
             writeSets.advance(to: item.slot)
             guard let result = runner.run(item.command, on: view), !view.hasScanned, !view.hasEnteredOthers, !draft.hasFlushes,
                 !item.mustSucceed || result.reply.first != UInt8(ascii: "-")
             else { return false }
+            if part.returnsEvents, let events = draft.events, !events.isEmpty {
+                for event in events { replies.append(event: event) }
+                draft.events = []
+            }
             if let pieces = result.withMessages { replies.append(pieces: pieces) } else { replies.append(reply: result.reply) }
             if !item.command.isWrite {
                 (lookups, misses) = (lookups + UInt32(result.lookups.all), misses + UInt32(result.lookups.misses))

@@ -62,7 +62,7 @@ final class Voter: ServingPart {
     private func run(_ part: BundleStep.Part, isShared: Bool, in slot: Slot, from origin: Origin, _ replica: Replica) -> Outcome?
     {
         guard isValid(part, in: slot, replica) else { return .refused(.interrupted) }
-        guard let result = runner.run(part.commands, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
+        guard let result = runner.run(part, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
             return .refused(.otherSlot)
         }
         guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
@@ -123,7 +123,7 @@ final class Voter: ServingPart {
         if !part.commands.isEmpty {
             guard participants.count == 1 || cut >= backupCuts.latestCut || has(.ignoreCuts), !lockDrain.isUnderWay(in: replica)
             else { return .refused(.interrupted) }
-            guard let result = runner.run(part.commands, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
+            guard let result = runner.run(part, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
                 return .refused(.otherSlot)
             }
             guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
@@ -131,6 +131,10 @@ final class Voter: ServingPart {
             }
             votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
             replies = result.replies
+        } else if !part.holdings.isEmpty {
+            guard part.holdings.allSatisfy({ isHeld($0, in: replica) }) else { return .refused(.interrupted) }
+            let result: PartRunner.Result = runner.adopt(part.holdings, anchor: id.slot, replica)
+            votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
         }
         guard let (intent, events) = votes.reserved(id) else { return .refused(.interrupted) }
         let draft: Draft = begin(write)
@@ -143,7 +147,14 @@ final class Voter: ServingPart {
         if let replies { executor.keepIfLong(replies, to: write.request.request) }
         let isFinished: Bool = finish(write)
         if isFinished, participants.count > 1 { votes.notePrepared(id, among: participants) } else { votes.release(id) }
+        for lock in part.holdings.lazy.map(\.lock) where isFinished { reservations.release(lock.version, in: lock.slot, replica) }
         return isFinished ? .written(replies.map { .reply($0) } ?? .none) : .refused(.interrupted)
+    }
+
+    private func isHeld(_ holding: BundleStep.Holding, in replica: Replica) -> Bool {
+        let lock: SlotLock.ID = holding.lock
+        return replica.holds(lock.slot) && holding.effects.areOf(lock.slot)
+            && (reservations.reservation(lock.version, in: lock.slot) != nil || has(.voteUnreserved))
     }
 
     private func commit(_ id: Vote.ID?, forgetting finished: [RequestID], _ write: StepWrite) {

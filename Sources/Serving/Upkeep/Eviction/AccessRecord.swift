@@ -18,7 +18,7 @@ struct AccessRecord: Equatable {
         let tag: UInt64
     }
 
-    static let newKeyCounter: UInt8 = 5
+    static let newKeyCounter: UInt8 = KeyUse.newKeyFrequency
     private static let timeMask: UInt64 = 1 << 28 - 1
     /// A time up to some 19 hours ahead comes from another node's clock, and has not wrapped.
     private static let aheadMax: UInt64 = 1 << 20

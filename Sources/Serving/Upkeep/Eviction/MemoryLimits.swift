@@ -9,7 +9,7 @@ package final class MemoryLimits: ServingPart {
     /// True if some database has a `maxmemory`.
     private(set) var hasMemoryLimits: Bool = false
     /// True if some database has a `maxmemory` or an eviction policy.
-    private(set) var notesAccesses: Bool = false
+    package private(set) var notesAccesses: Bool = false
     /// True if some database may refuse writes.
     package private(set) var isAnyDatabaseFull: Bool = false
     private var lookups: LookupCounts = LookupCounts()

@@ -3,7 +3,7 @@ import TorcBase
 /// Checks that transactions which read lists and append to them are strictly serializable.
 ///
 /// Each appends its own number, so the lists at the end show the order of the writes to each key, also of those whose outcome is unknown.
-/// That order, what was read and real time make a graph of the transactions, which must have no cycle (Adya 1999; Kingsbury and Alvaro,
+/// That order, what was read, each connection's order and real time make a graph of the transactions, which must have no cycle (Adya 1999; Kingsbury and Alvaro,
 /// "Elle", VLDB 2020).
 package struct AppendHistory {
     /// What a transaction has found under a key, before its own append.
@@ -26,6 +26,7 @@ package struct AppendHistory {
         let beganAt: Instant
         let appends: Int
         var end: End = .unknown
+        var predecessor: Int?
     }
 
     private var transactions: [Transaction] = []
@@ -39,7 +40,10 @@ package struct AppendHistory {
         return transactions.count
     }
 
-    package mutating func end(_ number: Int, _ end: End) { transactions[number - 1].end = end }
+    /// - Parameter predecessor: a transaction that its connection had sent before it, and that has taken effect too.
+    package mutating func end(_ number: Int, _ end: End, after predecessor: Int? = nil) {
+        (transactions[number - 1].end, transactions[number - 1].predecessor) = (end, predecessor)
+    }
 
     /// - Parameter lists: what each key holds in the end.
     /// - Returns: what is wrong, or nil.
@@ -94,6 +98,7 @@ package struct AppendHistory {
         for (index, transaction) in transactions.enumerated() {
             guard case .done(let time, let observations) = transaction.end else { continue }
             ends.append((time, index))
+            if let predecessor = transaction.predecessor { add(predecessor - 1, index) }
             for seen in observations {
                 if seen.count > 0 { add(seen.last - 1, index) }
                 if seen.count < lists[seen.key].count { add(index, lists[seen.key][seen.count] - 1) }

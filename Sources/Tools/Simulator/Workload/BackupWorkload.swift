@@ -11,6 +11,8 @@ final class BackupWorkload: SideWorkload {
     private var cut: Cut = Cut(number: 0)
     private var beganAt: Instant = .zero
     private var content: Content = [:]
+    /// Its number in the history of cross-slot transactions, if it must show one moment.
+    private var transaction: Int?
 
     init(_ world: World) {
         slots = Set((world.crossSlot == nil ? [] : CrossSlotWorkload.slots) + (world.relocations?.slots ?? [])).sorted()
@@ -19,6 +21,7 @@ final class BackupWorkload: SideWorkload {
 
     func start() {
         (beganAt, content) = (world.now, [:])
+        if world.settings.reshapes, !world.settings.converts { transaction = world.crossSlot?.beginBackup() }
         ask(.openCut, in: slots[0], pause: .milliseconds(100)) { [unowned self] in
             guard case .count(let number) = $0, number > 0 else { return start() }
             cut = Cut(number: number)
@@ -63,7 +66,9 @@ final class BackupWorkload: SideWorkload {
     }
 
     private func finish() {
-        if slots.allSatisfy(mayJudge),
+        let isJudged: Bool = slots.allSatisfy(mayJudge)
+        if isJudged, let transaction { world.crossSlot?.endBackup(transaction, with: content) }
+        if isJudged,
             let problem = world.crossSlot?.problem(ofBackup: content, since: beganAt)
                 ?? world.relocations?.problem(ofBackup: content)
         {

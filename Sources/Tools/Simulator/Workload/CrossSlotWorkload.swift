@@ -5,13 +5,26 @@ import TorcModel
 /// Clients of cross-slot transactions, in four slots of their own.
 ///
 /// Most read strings and append their number to them, by MULTI, by a script whose keys depend on what it has read, or in one slot.
-/// `AppendHistory` checks what they saw. The others move elements between paged lists, and rename one, so pages cross slots too.
+/// `AppendHistory` checks what they saw. The others move elements between paged lists, and rename one, so pages cross slots too, or rename a
+/// token that others list.
 final class CrossSlotWorkload: SideWorkload {
+    /// A transaction of the history.
+    struct Step {
+        let number: Int
+        let procedure: Procedure
+        /// Of its first key.
+        let slot: Slot
+        let began: Instant
+        /// Makes the key, the length and the last number of each observation of the reply's numbers.
+        let triples: ([Int]) -> [Int]
+    }
+
     static let slots: [Slot] = (0..<4).map { Slot(key: Array(key($0).utf8)) }
     private static let keyCount: Int = 8
     private static let digits: Int = 6
     private static let lists: [String] = (0..<4).map { "{x\($0)}list" }
     private static let elements: Int = 48
+    private static let tokens: [String] = (0..<4).map { "{x\($0)}token" }
 
     /// Observes its first key and, by what that holds, two others, to which it appends.
     private static let script: Script = Script(
@@ -46,6 +59,11 @@ final class CrossSlotWorkload: SideWorkload {
             guard case .written = $0, $0?.lacksRoom == false else { return }
             moveElements()
             countElements()
+        }
+        send(Self.procedure([["set", Self.tokens[0], "1"]], isWrite: true), in: Self.slots[0], pause: .zero) { [unowned self] in
+            guard case .written = $0, $0?.lacksRoom == false else { return }
+            moveToken()
+            listTokens()
         }
     }
 
@@ -85,13 +103,19 @@ final class CrossSlotWorkload: SideWorkload {
             guard !clients.isStopped else { return }
             let keys: [Int] = Array((0..<Self.keyCount).shuffled(using: &clients.random).prefix(3))
             switch Int.random(in: 0..<7, using: &clients.random) {
-            case 0: runScript(from: keys[0])
-            case 1: observe(Array(keys.prefix(1)), appends: 1)
+            case 0: run(beginScript(from: keys[0]))
+            case 1: run(beginObserving(Array(keys.prefix(1)), appends: 1))
             // A leader that is cut off from all others can still be asked this.
-            case 2: observe([keys[0], (keys[0] + 4) % Self.keyCount], appends: 0)
-            case let kind: observe(keys, appends: kind - 3)
+            case 2: run(beginObserving([keys[0], (keys[0] + 4) % Self.keyCount], appends: 0))
+            case let kind: run(beginObserving(keys, appends: kind - 3))
             }
         }
+    }
+
+    /// Each names the keys of one slot.
+    func beginStepOfPipeline(using random: inout Random) -> Step {
+        let (key, kind): (Int, Int) = (Int.random(in: 0..<Self.keyCount, using: &random), Int.random(in: 0..<5, using: &random))
+        return kind == 0 ? beginScript(from: key) : beginObserving([key], appends: kind % 2)
     }
 
     private static func text(of number: Int) -> String {
@@ -99,50 +123,56 @@ final class CrossSlotWorkload: SideWorkload {
     }
 
     /// Observes the keys, and appends to the last ones.
-    private func observe(_ keys: [Int], appends: Int) {
+    private func beginObserving(_ keys: [Int], appends: Int) -> Step {
         let number: Int = history.begin(at: world.now, appends: appends)
         let reads: [[String]] = keys.map(Self.key).flatMap { [["strlen", $0], ["getrange", $0, "-\(Self.digits)", "-1"]] }
         let writes: [[String]] = keys.suffix(appends).map { ["append", Self.key($0), Self.text(of: number)] }
-        let procedure: Procedure = Self.procedure(reads + writes, isWrite: appends > 0, spansSlots: keys.count > 1)
-        run(procedure, number, from: keys[0]) { numbers in
+        var procedure: Procedure = Self.procedure(reads + writes, isWrite: appends > 0, spansSlots: keys.count > 1)
+        // This makes it no bundle, so that it fetches its keys and may only read some of their shards.
+        if keys.count > 1, number % 2 == 0 { procedure.lossesMax = 1 }
+        return Step(number: number, procedure: procedure, slot: Self.slots[keys[0] % 4], began: world.now) { numbers in
             keys.indices.flatMap { [keys[$0], numbers[2 * $0], numbers[2 * $0 + 1]] }
         }
     }
 
     /// It is sent to the slot of its one declared key, whose leader finds that it needs others.
-    private func runScript(from key: Int) {
+    private func beginScript(from key: Int) -> Step {
         let number: Int = history.begin(at: world.now, appends: 2)
         let sha: String = String(decoding: Self.script.sha, as: UTF8.self)
         var procedure: Procedure = Self.procedure(
             [["evalsha", sha, "1", Self.key(key), Self.text(of: number), String(key)]], isWrite: true, spansSlots: false)
         procedure.scripts = [Self.script]
-        run(procedure, number, from: key) { $0 }
+        return Step(number: number, procedure: procedure, slot: Self.slots[key % 4], began: world.now) { $0 }
     }
 
     /// Every third is named, and sent again until its outcome is known.
-    /// - Parameter triples: makes the key, the length and the last number of each observation of the reply's numbers.
-    private func run(
-        _ procedure: Procedure, _ number: Int, from key: Int, retries: Int = 0, _ triples: @escaping ([Int]) -> [Int]
-    ) {
-        let isNamed: Bool = procedure.isWrite && number % 3 == 0
-        let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | UInt64(number)), number: 1)
+    private func run(_ step: Step, retries: Int = 0) {
+        let isNamed: Bool = step.procedure.isWrite && step.number % 3 == 0
+        let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | UInt64(step.number)), number: 1)
         let name: ClientRequest? = isNamed ? ClientRequest(id: id, isRetry: retries > 0) : nil
-        let began: Instant = world.now
-        send(procedure, in: Self.slots[key % 4], as: name, pause: .zero) { [unowned self] outcome in
-            if let numbers = Self.values(of: outcome).map({ triples($0.map { Int($0) ?? 0 }) }) {
-                let observations: [AppendHistory.Observation] = stride(from: 0, to: numbers.count, by: 3).map {
-                    AppendHistory.Observation(key: numbers[$0], count: numbers[$0 + 1] / Self.digits, last: numbers[$0 + 2])
-                }
-                let intact: [AppendHistory.Observation] = observations.filter { procedure.isWrite || !showsRot($0, since: began) }
-                if intact.count < observations.count { world.skip(\.corruptReads) }
-                history.end(number, .done(at: world.now, intact))
-            } else if outcome?.mayHaveWritten == false, retries == 0 {
-                history.end(number, .failed)
-            } else if isNamed, retries < 3 {
-                return run(procedure, number, from: key, retries: retries + 1, triples)
-            }
+        send(step.procedure, in: step.slot, as: name, pause: .zero) { [unowned self] outcome in
+            // A refusal says nothing of the earlier attempts.
+            let isInDoubt: Bool = Self.values(of: outcome) == nil && (retries > 0 || outcome?.mayHaveWritten != false)
+            if !isInDoubt { _ = end(step, with: outcome) } else if isNamed, retries < 3 { return run(step, retries: retries + 1) }
             transact()
         }
+    }
+
+    /// - Returns: whether it is known to have taken effect.
+    func end(_ step: Step, with outcome: Outcome?, after predecessor: Int? = nil) -> Bool {
+        guard let numbers = Self.values(of: outcome).map({ step.triples($0.map { Int($0) ?? 0 }) }) else {
+            if outcome?.mayHaveWritten == false, outcome?.procedureReply == nil { history.end(step.number, .failed) }
+            return false
+        }
+        let observations: [AppendHistory.Observation] = stride(from: 0, to: numbers.count, by: 3).map {
+            AppendHistory.Observation(key: numbers[$0], count: numbers[$0 + 1] / Self.digits, last: numbers[$0 + 2])
+        }
+        let intact: [AppendHistory.Observation] = observations.filter {
+            step.procedure.isWrite || !showsRot($0, since: step.began)
+        }
+        if intact.count < observations.count { world.skip(\.corruptReads) }
+        history.end(step.number, .done(at: world.now, intact), after: predecessor)
+        return true
     }
 
     /// Within one shard, a transaction that only reads is a plain read. It verifies nothing, so it may see a rotten value of its key.
@@ -178,6 +208,37 @@ final class CrossSlotWorkload: SideWorkload {
             }
             countElements()
         }
+    }
+
+    // MARK: The token
+
+    private func moveToken() {
+        let order: [Int] = Self.tokens.indices.shuffled(using: &clients.random)
+        let renames: [[String]] = order.dropFirst().map { ["renamenx", Self.tokens[$0], Self.tokens[order[0]]] }
+        send(Self.procedure(renames, isWrite: true), in: Self.slots[order[1]], pause: .milliseconds(150)) { [unowned self] _ in
+            moveToken()
+        }
+    }
+
+    private func listTokens() {
+        let procedure: Procedure = Self.procedure([["keys", "{x?}token"]], isWrite: false)
+        send(procedure, in: Self.slots[0], pause: .milliseconds(400)) { [unowned self] outcome in
+            if let found = Self.values(of: outcome), found.count != 1 { fail("KEYS has listed the tokens \(found)") }
+            listTokens()
+        }
+    }
+
+    // MARK: Backups
+
+    /// A backup that shows one moment is a transaction that reads every key.
+    /// - Returns: its number.
+    func beginBackup() -> Int { history.begin(at: world.now, appends: 0) }
+
+    func endBackup(_ number: Int, with content: BackupWorkload.Content) {
+        let observations: [AppendHistory.Observation] = appendedNumbers { content[$1]?[$0] }.enumerated().map { key, list in
+            AppendHistory.Observation(key: key, count: list.count, last: list.last ?? 0)
+        }
+        history.end(number, .done(at: world.now, observations))
     }
 
     // MARK: At rest

@@ -57,7 +57,7 @@ final class FlushWorkload: SideWorkload {
             written.insert(value)
             guard clients.random.chance(permille: 500) else { return expect(key, value, in: order[0]) }
             let swap: Relocation = .swap(order[0], order[1])
-            send([(world.settings.isOneShard ? .procedure(swap.procedure) : .relocation(.whole(swap)), [])], in: order[0]) {
+            send([(swap.operation(in: world), [])], in: order[0]) {
                 [unowned self] outcomes in
                 if isAcknowledged(Relocation.outcome(ofProcedure: outcomes[0])) {
                     expect(key, value, in: order[1])

@@ -1,7 +1,12 @@
 import TorcModel
 
-/// A ring of one shard has no relocations. Its clients' nodes send the command itself.
 extension Relocation {
+    /// What a client's node submits. In half of the worlds with a log for each slot, the nodes act as those of 0.2.0 do.
+    func operation(in world: World) -> Operation {
+        let isOlder: Bool = !world.settings.isOneShard && !world.settings.reshapes && world.plan.seed % 2 == 1
+        return isOlder ? .relocation(.whole(self)) : .procedure(procedure)
+    }
+
     var procedure: Procedure {
         func word(_ database: Database) -> [UInt8] { Array(String(database.number).utf8) }
         let (words, database): ([[UInt8]], Database) =
@@ -15,7 +20,7 @@ extension Relocation {
                 )
             }
         var procedure: Procedure = Procedure([RESPCommand(words)], in: database, .two, isWrite: true)
-        procedure.manner = .alone
+        (procedure.manner, procedure.spansSlots) = (.alone, true)
         return procedure
     }
 

@@ -51,9 +51,9 @@ final class RelocationWorkload: SideWorkload {
     private func relocate(_ relocation: Relocation, _ hear: @escaping (Outcome?) -> Void) {
         let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
             world.note("\(node) is asked \(relocation.commandName) (\(token))", node: node.number)
-            let procedure: Procedure = relocation.procedure
-            let operation: Operation = world.settings.isOneShard ? .procedure(procedure) : .relocation(.whole(relocation))
-            let slot: Slot? = world.settings.isOneShard ? procedure.database.slot : nil
+            let (operation, slot): (Operation, Slot?) = (
+                relocation.operation(in: world), relocation.procedure.database.slot ?? relocation.places.first?.slot
+            )
             node.process?.coordinator.submit(operation, key: [], slot: slot, consistency: .quorum, token: token)
         }
         clients.send(pause: .milliseconds(400), submit) { hear(Relocation.outcome(ofProcedure: $0)) }
@@ -70,7 +70,8 @@ final class RelocationWorkload: SideWorkload {
         relocate(.swap(Self.databases[0], Self.databases[1])) { [unowned self] in
             switch $0 {
             case .written: isSwapped?.toggle()
-            case .unknown, nil: (isSwapped, lateSwaps) = (nil, lateSwaps + (world.settings.isOneShard ? 1 : 0))
+            case .unknown, nil:
+                (isSwapped, lateSwaps) = (nil, lateSwaps + (world.settings.isOneShard || world.settings.reshapes ? 1 : 0))
             default: break
             }
             checkColours(of: Self.databases.shuffled(using: &clients.random)[...])

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcCoordination
 import TorcModel
 
 /// How clients beside those of `Workload` ask: each time at any node that runs, after a pause.
@@ -60,6 +61,16 @@ final class SideClients {
             pending[token] = (node.number, hear)
             node.receive { _ in submit(node, token) }
         }
+    }
+
+    /// Sends a request on a connection to that node, behind those that were sent on it before.
+    func send(
+        atOnceTo node: SimulatedNode?, _ submit: @escaping (Coordinator, UInt64) -> Void, hear: @escaping (Outcome?) -> Void
+    ) {
+        guard let node, node.isUp else { return hear(nil) }
+        token += 1
+        pending[token] = (node.number, hear)
+        node.receive { [token] in submit($0.coordinator, token) }
     }
 
     /// Sends requests to one node in one turn, each without waiting for the one before.

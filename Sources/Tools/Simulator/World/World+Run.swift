@@ -25,6 +25,7 @@ extension World {
         cache?.start()
         tracking?.start()
         crossSlot?.start()
+        pipelines?.start()
         backups?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {

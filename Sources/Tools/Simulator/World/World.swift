@@ -34,6 +34,9 @@ package final class World {
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
     private(set) lazy var crossSlot: CrossSlotWorkload? = settings.hasCrossSlot ? CrossSlotWorkload(self) : nil
+    /// A ring with a log for each slot keeps no order between them.
+    private(set) lazy var pipelines: PipelineWorkload? =
+        settings.reshapes ? crossSlot.map { PipelineWorkload(self, beside: $0) } : nil
     private(set) lazy var backups: BackupWorkload? = settings.hasCrossSlot || settings.hasRelocations ? BackupWorkload(self) : nil
     /// Those of `TransactionCosts`.
     var measuringClients: SideClients?
@@ -41,7 +44,7 @@ package final class World {
         [
             collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, databaseLocks?.clients,
             moves?.clients, early?.clients, cache?.clients,
-            tracking?.clients, crossSlot?.clients, backups?.clients, measuringClients,
+            tracking?.clients, crossSlot?.clients, pipelines?.clients, backups?.clients, measuringClients,
         ].compactMap { $0 }
     }
     let targets = TargetTables()

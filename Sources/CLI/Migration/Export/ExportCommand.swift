@@ -24,46 +24,54 @@ struct ExportOptions: Equatable {
     }
 }
 
-/// EXPORT: writes the ring's keys and libraries to an RDB file. Each key is as it was at some moment of the export.
+/// EXPORT: writes the ring's keys and libraries to an RDB file, as they were at one `Cut`. For a user who may not read at a cut, each
+/// key is as it was at some moment of the export.
 ///
 /// Invariant: no key is written twice, since Redis refuses such a file.
-struct ExportCommand {
+final class ExportCommand {
+    private static let unspooledBytesMax: Int = 256 << 10
+
     private let options: ExportOptions
+    private let place: RingPlace
     private let ring: RingServer
     private let records: Spool
     private var writer: RDBFileWriter
     private var pace: Pace
     private var progress: ProgressLine = ProgressLine()
     private var keyCount: Int = 0
+    private var unspooledBytes: Int = 0
+    private var lastDatabase: Int = 0
 
     /// - Parameter only: nil means all databases.
     static func run(_ options: ExportOptions, _ place: RingPlace, only: Database?) throws(CLIError) -> TransferReport {
         let (loop, file): (Loop, BackupFile) = (try Loop.make(), try BackupFile.create(options.path))
         defer { loop.close() }
         do throws(CLIError) {
-            var command: ExportCommand = ExportCommand(
-                options: options, ring: RingServer(place, on: loop), records: try Spool(),
-                writer: RDBFileWriter(for: options.dialect),
-                pace: Pace(bytesPerSecond: options.bytesPerSecond))
-            return try command.write(only.map { [Int($0.number)] } ?? Array(0..<Database.count), to: file)
+            return try ExportCommand(options, place, on: loop).write(
+                only.map { [Int($0.number)] } ?? Array(0..<Database.count), to: file)
         } catch {
             file.discard()
             throw error
         }
     }
 
-    private init(options: ExportOptions, ring: RingServer, records: Spool, writer: RDBFileWriter, pace: Pace) {
-        (self.options, self.ring, self.records, self.writer, self.pace) = (options, ring, records, writer, pace)
+    private init(_ options: ExportOptions, _ place: RingPlace, on loop: Loop) throws(CLIError) {
+        (self.options, self.place, ring, records) = (options, place, RingServer(place, on: loop), try Spool())
+        (writer, pace) = (RDBFileWriter(for: options.dialect), Pace(bytesPerSecond: options.bytesPerSecond))
     }
 
-    private mutating func write(_ databases: [Int], to file: BackupFile) throws(CLIError) -> TransferReport {
+    private func write(_ databases: [Int], to file: BackupFile) throws(CLIError) -> TransferReport {
         defer { progress.end() }
         let counts: [Int] = try databases.map(ring.keyCount)
         let libraries: [[UInt8]] = try ring.libraries()
-        for text in libraries { writer.add(library: text) }
-        spoolRecords()
-        let filled: [Int] = zip(databases, counts).filter { $1 > 0 }.map(\.0)
-        for database in filled { try add(database, of: counts.reduce(0, +)) }
+        do throws(CLIError) {
+            try addAtCut(databases, after: libraries)
+        } catch {
+            guard error.isDenied else { throw error }
+            RingConfiguration.warn("the keys are not read at one moment, so stop the writes for an exact copy: \(error.message)")
+            begin(with: libraries)
+            for (database, count) in zip(databases, counts) where count > 0 { try addByScan(database, of: counts.reduce(0, +)) }
+        }
         let size: UInt64 = try assemble(in: file)
         var text: String =
             Amount.count(keyCount, "key")
@@ -75,38 +83,74 @@ struct ExportCommand {
                 ? "; hash fields expire, so it needs Redis 7.4 or later (or export -for valkey)"
                 : "; hash fields expire, so it needs Valkey 9 or later"
         }
-        if let last = filled.last, last > 15 { text += "; start Redis with --databases \(last + 1)" }
+        if lastDatabase > 15 { text += "; start Redis with --databases \(lastDatabase + 1)" }
         return TransferReport(
             text: text, entries: UInt64(keyCount), bytes: size, fileBytes: size, isOnOutput: options.path == "-")
     }
 
-    private mutating func add(_ database: Int, of total: Int) throws(CLIError) {
+    private func begin(with libraries: [[UInt8]]) {
+        records.skip(records.count)
+        (writer, keyCount, lastDatabase) = (RDBFileWriter(for: options.dialect), 0, 0)
+        for text in libraries { writer.add(library: text) }
+        spoolRecords()
+    }
+
+    private func addAtCut(_ databases: [Int], after libraries: [[UInt8]]) throws(CLIError) {
+        let (image, wanted): (SlotImage, Set<Int>) = (try SlotImage(), Set(databases))
+        var time: Timestamp = BackupCommand.now
+        func addImage() throws(CLIError) {
+            try image.forEachKey(at: time, where: { wanted.contains(Int($0.number)) }) { key, database throws(CLIError) in
+                try add(key, in: Int(database.number))
+            }
+            try records.check()
+        }
+        let only: Slot? = databases.count == 1 ? Database(databases[0])?.slot : nil
+        let indices: Range<Int> = only.map { $0.index..<$0.index + 1 } ?? 0..<Slot.count
+        let reader: CutReader = CutReader(of: place, slots: indices, bytesPerSecond: options.bytesPerSecond) {
+            piece throws(CLIError) in
+            if piece.slot != image.slot { try addImage() }
+            image.apply(piece)
+        }
+        try reader.read { cutTime in
+            time = cutTime
+            image.clear()
+            begin(with: libraries)
+        }
+        try addImage()
+        spoolRecords()
+    }
+
+    private func addByScan(_ database: Int, of total: Int) throws(CLIError) {
         var seen: Set<SIMD2<Int>> = []
         try ring.scan(database) { page throws(CLIError) in
             for group in try ring.groups(
                 of: page.filter { seen.insert(KeyName(database, $0).fingerprint).inserted }, in: database)
             {
+                let before: Int = records.count
                 for case let key? in try ring.dump(group, in: database) { try add(key, in: database) }
                 spoolRecords()
+                pace.pass(records.count - before)
                 try records.check()
                 progress.show(min(1, Double(keyCount) / Double(total)), bytes: UInt64(records.count))
             }
         }
     }
 
-    private mutating func add(_ key: DumpedKey, in database: Int) throws(CLIError) {
+    private func add(_ key: DumpedKey, in database: Int) throws(CLIError) {
         do throws(RDBError) {
             try writer.add(key: key.name, in: database, expiry: key.expiry, payload: key.payload)
-            keyCount += 1
+            (keyCount, lastDatabase, unspooledBytes) = (
+                keyCount + 1, max(lastDatabase, database), unspooledBytes + key.name.count + key.payload.count
+            )
+            if unspooledBytes >= Self.unspooledBytesMax { spoolRecords() }
         } catch {
             throw .refused("\(KeyName(database, key.name)) cannot be exported: \(error.words)")
         }
     }
 
-    private mutating func spoolRecords() {
-        let bytes: [UInt8] = writer.takeRecords()
-        bytes.withUnsafeBytes(records.append)
-        pace.pass(bytes.count)
+    private func spoolRecords() {
+        writer.takeRecords().withUnsafeBytes(records.append)
+        unspooledBytes = 0
     }
 
     /// - Returns: the size of the file.

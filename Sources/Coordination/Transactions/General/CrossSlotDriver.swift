@@ -1,0 +1,284 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcServing
+
+/// Runs a client's procedure or batch on entries that it fetches from their leaders (docs/design/cross-slot.md). Requests that have
+/// waited for the same hot slots share a driver, and so their locks and log entries.
+///
+///        ┌─────── a reservation was lost ───────┐
+///        ▼                                      │
+///     run ── no miss ──▶ `PlanVote` or `TwoPhaseCommit` ──▶ answer
+///      ▲ └── misses ──▶ reserve, fetch ─┐
+///      └────────────────────────────────┘
+final class CrossSlotDriver {
+    private static let namesPerFetchMax: Int = 4_096
+    /// Followers do not wait for a transaction that is slow or wide. They queue at the slots' leaders instead.
+    private static let queueTimeout: Duration = .milliseconds(50)
+    private static let queuedSlotsMax: Int = 256
+    /// A failover may use up the whole deadline, and then costs an attempt too.
+    private static let attemptsMin: UInt32 = 3
+    /// While nodes join or leave, some shard changes its epoch all the time, and that ends any attempt which holds them all.
+    private static let timeoutsForAllShards: Int = 4
+
+    /// Empty once the clients are answered.
+    private var requests: [CrossSlotRequest]
+    private unowned let coordinator: Coordinator
+    private var id: TransactionID
+    private let startedAt: Instant
+    /// The local requests that wait for this driver, and the slots under which they find it. Nil once they are released.
+    private var queue: (followers: [CrossSlotRequest], slots: [Slot])? = ([], [])
+
+    // The state of the current attempt.
+    private var run: CrossSlotRun?
+    private var attemptedAt: Instant
+    private var locks: HeldLocks
+    private var failure: StepFailure = StepFailure()
+    private var usesLevelSix: Bool = false
+    private var renewedAt: Instant
+    private var needsThread: Bool = false
+    private(set) var thread: SlicedRun<CrossSlotRun.Progress>?
+    private(set) var isComputing: Bool = false
+    private var isKilled: Bool = false
+    /// Where an attempt had staged effects. A slot takes those of only one transaction, so the next attempt locks it whole.
+    private var stagedSlots: Set<Slot> = []
+    private var needsAllShards: Bool = false
+
+    init(_ requests: [CrossSlotRequest], _ id: TransactionID, at coordinator: Coordinator) {
+        (self.requests, self.id, self.coordinator) = (requests, id, coordinator)
+        let now: Instant = coordinator.replicator.now
+        (startedAt, attemptedAt, renewedAt, locks) = (now, now, now, HeldLocks(at: coordinator))
+    }
+
+    private var replicator: Replicator { coordinator.replicator }
+    private var service: ShardService { coordinator.service }
+    var isOver: Bool { requests.isEmpty }
+
+    func beginAttempt() {
+        var settings: CrossSlotRun.Settings = CrossSlotRun.Settings(
+            layout: service.layout, parameters: service.parameters, changesMax: service.settings.stagedChangesMax)
+        (settings.notesEvents, settings.notesAccesses) = (service.keyEvents.notesEvents, service.memory.notesAccesses)
+        settings.obstacleToLevelSix = service.layout.hasWideShards ? nil : service.obstacleToNewRequests()
+        usesLevelSix = settings.obstacleToLevelSix == nil
+        settings.trustsGuesses = replicator.has(.commitOnMisses)
+        id.attempt += 1
+        (thread, isComputing) = (nil, false)
+        dropRun()
+        run = CrossSlotRun(
+            requests.map(\.operation), firstSlots: requests.map(\.slot), for: id, seed: replicator.random.next(), settings)
+        (locks, failure, attemptedAt) = (HeldLocks(at: coordinator), StepFailure(), replicator.now)
+        compute()
+    }
+
+    // MARK: Running
+
+    private func compute() {
+        guard let run, let runner = service.executor.runner else { return end(with: .refused(.otherSlot)) }
+        if let error = interruption { return end(with: .refused(error)) }
+        if run.isLarge || run.shouldWait && coordinator.crossSlot.hasThreadToWait { needsThread = true }
+        if requests.count > 1, needsThread || run.shortage != nil { return separate() }
+        if let reason = run.shortage { return end(with: .full(reason)) }
+        if !locks.isEmpty, thread == nil { coordinator.crossSlot.noteRun() }
+        guard needsThread else { return proceed(after: run.advance(with: runner, at: replicator.wallTime)) }
+        isComputing = true
+        coordinator.crossSlot.pollSoon()
+        // A run that was waiting goes on in the next turn. Its fetches from this node's own shards would never let this one end.
+        if thread == nil { pollThread() }
+    }
+
+    private func dropRun() {
+        if let old = run.take(), needsThread { DetachedThread.release(old) }
+    }
+
+    private var interruption: OperationFault? {
+        isKilled
+            ? .killed : replicator.now.since(attemptedAt) > service.longCommands.scriptTimeLimit ? .procedureTooSlow : nil
+    }
+
+    /// Called in each turn while `isComputing`.
+    func pollThread() {
+        if let error = interruption { return end(with: .refused(error)) }
+        if thread == nil, coordinator.crossSlot.hasFreeThread, let run, case let gate = Gate(),
+            let runner = service.executor.runner?.makeRunner(behind: gate)
+        {
+            let waiting: Gate? = run.shouldWait && coordinator.crossSlot.hasThreadToWait ? gate : nil
+            thread = SlicedRun(behind: gate) { [time = replicator.wallTime] in
+                run.advance(with: runner, at: time, waitingBehind: waiting)
+            }
+        }
+        guard case .finished(let progress) = thread?.advance(by: service.settings.slice) else {
+            guard let misses = run?.takeAwaited() else { return }
+            isComputing = false
+            return proceed(after: .needs(misses))
+        }
+        (thread, isComputing) = (nil, false)
+        proceed(after: progress)
+    }
+
+    private func proceed(after progress: CrossSlotRun.Progress) {
+        switch progress {
+        case .needs(let misses): fetch(misses)
+        case .ready(let plan):
+            dropRun()
+            coordinator.crossSlot.hotPages.note(plan.hotPages)
+            commit(plan)
+        case .overran:
+            needsThread = true
+            compute()
+        case .mustSeparate: separate()
+        }
+    }
+
+    // MARK: Fetching
+
+    private func fetch(_ misses: Misses) {
+        let steps: StepSender = StepSender(coordinator)
+        for survey in misses.surveys.reversed() {
+            var fetch: SlotFetch = SlotFetch(for: id)
+            fetch.walk = survey.walk
+            for (slot, span) in replicator.cover(of: survey.indices).reversed() {
+                (fetch.span, needsAllShards) = (span, needsAllShards || span != nil)
+                send(fetch, to: slot, bytes: min(survey.bytes, Limits.piecePayloadMax), by: steps)
+            }
+        }
+        for (slot, fetch) in misses.slots.sorted(by: { $0.key > $1.key }) {
+            if queue != nil, locks.slots[slot] == nil, misses.slots.count <= Self.queuedSlotsMax { openQueue(at: slot) }
+            send(coordinator.crossSlot.hotPages.adding(to: fetch), to: slot, by: steps)
+        }
+        steps.run { [self] in if let outcome = failure.outcome { abandonAttempt(after: outcome) } else { compute() } }
+    }
+
+    /// Fetches in as many steps as it takes.
+    private func send(_ whole: SlotFetch, skipping done: Int = 0, to slot: Slot, bytes: Int = 0, by steps: StepSender) {
+        var fetch: SlotFetch = whole
+        if whole.span == nil { fetch.ticket = locks.slots[slot]?.ticket }
+        fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
+        if replicator.replica(slot).isWide {
+            (fetch.isShared, fetch.locksSlot) = (!requests.contains { $0.operation.isWrite }, stagedSlots.contains(slot))
+        }
+        if usesLevelSix { (fetch.runsScript, fetch.wantsUses) = (runsScript, service.memory.notesAccesses) }
+        steps.add(.crossSlot(.fetch(fetch)), to: slot, bytes: bytes) { [self, fetch] outcome in
+            guard case .answer(.fetched(let answer)) = outcome else { return failure.note(outcome, of: steps) }
+            if !locks.note(answer, to: fetch, from: slot) { failure.note(.refused(.interrupted), of: steps) }
+            guard failure.outcome == nil else { return }
+            run?.add(answer, to: fetch, from: slot)
+            var rest: SlotFetch = whole
+            (rest.watches, rest.walk, rest.after, rest.ticket) = (
+                [], answer.after == nil ? nil : whole.walk, answer.after, answer.ticket
+            )
+            guard done + answer.items.count < whole.names.count || rest.walk != nil else { return }
+            send(rest, skipping: done + answer.items.count, to: slot, bytes: bytes, by: steps)
+        }
+    }
+
+    private var runsScript: Bool { requests.first?.procedure?.scripts.isEmpty == false }
+
+    /// SCRIPT KILL.
+    /// - Returns: true if a script was still running.
+    func kill() -> Bool {
+        guard run != nil, runsScript, needsThread,
+            replicator.now.since(attemptedAt) >= LongCommands.killableAfter
+        else { return false }
+        isKilled = true
+        return true
+    }
+
+    /// Keeps the slots reserved while the transaction takes longer than usual.
+    func onTick() {
+        if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers() }
+        replicator.onTransaction(over: locks.slots.count)
+        guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
+        renewedAt = replicator.now
+        locks.renew(for: id)
+    }
+
+    // MARK: Followers
+
+    private func openQueue(at slot: Slot) {
+        coordinator.crossSlot.openQueue(at: slot, behind: self)
+        queue?.slots.append(slot)
+    }
+
+    func addFollower(_ request: CrossSlotRequest) { queue?.followers.append(request) }
+
+    /// Starts the queued requests. Their fetches arrive after the steps that free the slots.
+    private func releaseFollowers() {
+        guard let (followers, slots) = queue.take() else { return }
+        for slot in slots { coordinator.crossSlot.closeQueue(at: slot, behind: self) }
+        coordinator.crossSlot.begin(together: followers)
+    }
+
+    /// Gives each request its own driver, so that one cannot make the others fail.
+    private func separate() {
+        let all: [CrossSlotRequest] = exchange(&requests, with: [])
+        finish()
+        for request in all { coordinator.crossSlot.begin(together: [request]) }
+    }
+
+    // MARK: Ending
+
+    private func commit(_ plan: CrossSlotRun.Plan) {
+        let onEnd: (CommitEnd) -> Void = { [self, answers = plan.answers] result in
+            switch result {
+            case .committed(let time, let writes): succeed(with: answers, at: time, writes: writes)
+            case .failed(let outcome): abandonAttempt(after: outcome)
+            case .final(let outcome): end(with: outcome)
+            }
+        }
+        let voteID: TransactionID = TransactionID(startedAt: id.startedAt, request: coordinator.crossSlot.nextID())
+        if let vote = PlanVote(plan, of: requests, under: locks, as: voteID, at: coordinator) { return vote.run(onEnd: onEnd) }
+        let commit: TwoPhaseCommit = TwoPhaseCommit(
+            of: requests, under: locks, at: coordinator, onDecided: { [self] in releaseFollowers() }, onEnd: onEnd)
+        let steps: StepSender = commit.prepare(plan)
+        stagedSlots.formUnion(commit.stagedSlots)
+        commit.run(steps, answer: plan.answers[0])
+    }
+
+    private func succeed(with answers: [WriteAnswer], at time: Timestamp, writes: [KeyChange.Write]) {
+        coordinator.crossSlot.noteCompleted(answers.count)
+        let outcomes: [Outcome] = zip(requests, answers).map { request, answer in
+            if !request.operation.isWrite, case .written(.reply(let reply?)) = answer { return .answer(.reply(reply)) }
+            return Outcome(answer, version: locks.positions[request.slot] ?? .zero, timestamp: time)
+        }
+        for request in requests {
+            let reported: KeyChange.Write = KeyChange.Write(slot: request.slot, version: locks.positions[request.slot] ?? .zero)
+            coordinator.replies.noteTransaction(request.token, writes: requests.count == 1 ? writes : [], reported: reported)
+        }
+        end(with: outcomes)
+    }
+
+    /// Retries or fails an attempt that has had no effect and never will.
+    private func abandonAttempt(after failure: Outcome) {
+        guard failure == .refused(.interrupted) else { return requests.count > 1 ? separate() : end(with: failure) }
+        // A shard of all slots refuses staged effects at once, so this would loop without ever ending its turn.
+        guard stagedSlots.isEmpty || !service.isOneShard else {
+            return end(with: .busy("the ring has just become one shard"))
+        }
+        let patience: Duration = replicator.settings.requestTimeout * (needsAllShards ? Self.timeoutsForAllShards : 1)
+        guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < patience else {
+            return end(with: .busy("other transactions kept taking the slots of this one"))
+        }
+        locks.releaseAll()
+        coordinator.crossSlot.noteRetry()
+        beginAttempt()
+    }
+
+    private func end(with outcome: Outcome) { end(with: requests.map { _ in outcome }) }
+
+    /// Frees the slots that are still held, and answers.
+    private func end(with outcomes: [Outcome]) {
+        let all: [CrossSlotRequest] = exchange(&requests, with: [])
+        finish()
+        for (request, outcome) in zip(all, outcomes) {
+            coordinator.crossSlot.conclude(request, with: outcome, positions: locks.positions)
+        }
+    }
+
+    private func finish() {
+        (thread, isComputing) = (nil, false)
+        dropRun()
+        locks.releaseAll()
+        releaseFollowers()
+    }
+}

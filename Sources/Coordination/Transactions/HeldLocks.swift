@@ -1,0 +1,88 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+
+/// The reservations that one attempt of a transaction holds.
+///
+/// Invariant: a slot has one ticket in an attempt. So a step that succeeds under it vouches for everything that was fetched there.
+final class HeldLocks {
+    struct Lock {
+        let ticket: Version
+        /// True if the transaction has listed or counted the slot's keys.
+        var isSurveyed: Bool = false
+        var mayBePrepared: Bool = false
+    }
+
+    private unowned let coordinator: Coordinator
+    var slots: [Slot: Lock] = [:]
+    /// Each is named by the lowest slot of its shard.
+    var spans: [SlotLock.ID] = []
+    /// The log position of each slot, as of its latest step.
+    var positions: [Slot: Version] = [:]
+    /// The slot that decides a two-phase commit.
+    var home: Slot?
+
+    init(at coordinator: Coordinator) { self.coordinator = coordinator }
+
+    var isEmpty: Bool { slots.isEmpty && spans.isEmpty }
+
+    func id(in slot: Slot) -> SlotLock.ID? { slots[slot].map { SlotLock.ID(slot: slot, version: $0.ticket) } }
+
+    /// - Returns: false if an earlier reservation of the slot has been lost.
+    func note(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) -> Bool {
+        guard fetch.span == nil else {
+            if fetch.ticket == nil { spans.append(SlotLock.ID(slot: slot, version: answer.ticket)) }
+            return true
+        }
+        let earlier: Lock? = slots[slot]
+        slots[slot] = Lock(ticket: answer.ticket, isSurveyed: earlier?.isSurveyed == true || fetch.walk != nil)
+        positions[slot] = answer.position
+        return earlier.map { $0.ticket == answer.ticket } ?? true
+    }
+
+    /// One step reaches all reservations at a node.
+    func renew(for owner: TransactionID) {
+        var leaders: Set<NodeID?> = []
+        for slot in slots.keys.sorted() + spans.map(\.slot)
+        where leaders.insert(coordinator.replicator.replica(slot).primary?.node).inserted {
+            coordinator.ask(.crossSlot(.renew(owner)), of: [], in: slot) { _ in }
+        }
+        if let home, let lock = slots[home], lock.mayBePrepared {
+            coordinator.ask(.relocation(.ask(lock.ticket, isDriver: true)), of: [], in: home) { _ in }
+        }
+    }
+
+    /// - Precondition: no lock that is still here has been decided.
+    func releaseAll() {
+        let steps: StepSender = StepSender(coordinator)
+        for span in exchange(&spans, with: []) { steps.add(.crossSlot(.release(span.version)), to: span.slot) }
+        for (slot, lock) in exchange(&slots, with: [:]).sorted(by: { $0.key > $1.key }) {
+            steps.add(lock.mayBePrepared ? .relocation(.abort(lock.ticket)) : .crossSlot(.release(lock.ticket)), to: slot)
+        }
+        steps.run {}
+    }
+}
+
+extension Replicator {
+    /// True if every slot is in a wide shard, as far as this node knows.
+    package var areAllShardsWide: Bool { configurations.wideShards.reduce(0) { $0 + $1.slots.count } == settings.slotCount }
+
+    /// Where to send the fetches that reach all slots with these indices: one for each shard.
+    func cover(of indices: Range<Int>) -> [(slot: Slot, span: SlotFetch.Span?)] {
+        if indices.count == 1, let only = Slot(indices.lowerBound) { return [(only, nil)] }
+        var cover: [(slot: Slot, span: SlotFetch.Span?)] = []
+        for (shard, slots) in configurations.wideShards
+        where slots.first(from: indices.lowerBound).map({ indices.contains($0.index) }) == true {
+            cover.append((shard.firstSlot, SlotFetch.Span(indices, in: replica(shard).epoch)))
+        }
+        guard !areAllShardsWide else { return cover }
+        // A simulated ring has only a few of the slots.
+        for slot in indices.lazy.compactMap({ Slot($0) })
+        where replicasBySlot[slot.index]?.isWide != true
+            && (settings.slotCount == Slot.count || replicasBySlot[slot.index]?.configuration != nil)
+        {
+            cover.append((slot, nil))
+        }
+        return cover
+    }
+}
