@@ -15,10 +15,11 @@ package final class ConfigurationSpreader: ReplicationPart {
     /// The peers that lack configurations (`PeerConnection.differingGroups`).
     private var lagging: [PeerConnection] = []
     private var nextDigestAt: Instant
+    private var isTableDue: Bool = false
 
     init(now: Instant) { nextDigestAt = now }
 
-    var isDue: Bool { !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
+    var isDue: Bool { isTableDue || !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
     var isAnyLagging: Bool { !lagging.isEmpty }
 
     /// Reports this member's state to the shard's leader, at the end of the turn.
@@ -34,6 +35,7 @@ package final class ConfigurationSpreader: ReplicationPart {
     }
 
     func sendDue() {
+        sendTableIfDue()
         sendNews()
         introduceAsLeader()
         // After the decisions, so that a new leader already knows that it leads.
@@ -58,8 +60,13 @@ package final class ConfigurationSpreader: ReplicationPart {
     /// All configurations. A node follows splits and merges only by such a message (`Reshaper`).
     private var table: PeerMessage { .configurations(replicator.configuredReplicas.compactMap(\.shardConfiguration)) }
 
-    /// Tells all nodes of a split or merge, before any message of the new shards.
-    func spreadTable() {
+    /// Tells all nodes of a split or merge. One table serves all that are decided in a turn, which can be hundreds.
+    func spreadTable() { isTableDue = true }
+
+    /// Call it before the new shards send their first messages.
+    func sendTableIfDue() {
+        guard isTableDue else { return }
+        isTableDue = false
         let message: PeerMessage = table
         for node in replicator.connectedPeers + replicator.peers.gateways { send(message, to: node) }
     }

@@ -64,6 +64,7 @@ extension Replicator {
 
     /// Steps the shards to which something has happened, and those whose turn has come.
     package func stepShards() {
+        spreader.sendTableIfDue()
         if agenda.isReviewing || isAnyChangeWaiting { scheduleWaiting() }
         if agenda.isAnyDue { for shard in agenda.takeDue() { step(replica(shard)) } }
         if spreader.isDue { spreader.sendDue() }

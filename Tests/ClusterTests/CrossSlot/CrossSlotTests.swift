@@ -8,7 +8,7 @@ import XCTest
 
 /// Reservations, locks and their recovery, step by step, on three whole nodes in virtual time.
 final class CrossSlotTests: XCTestCase {
-    private let ring = DatabaseRing()
+    private var ring = DatabaseRing()
     private let keys = ["{db1}a", "{db2}b"].map { Array($0.utf8) }
     private var slots: [Slot] { keys.map(Slot.init(key:)) }
 
@@ -69,6 +69,22 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertNil(younger())
         XCTAssertEqual(ask(.validate(older.version), 0), .answer(.count(0)))
         guard case .answer(.fetched) = ring.wait(for: younger) else { return XCTFail("the younger one did not get the slot") }
+    }
+
+    private func validationWithoutAMajority() -> Outcome? {
+        let held = reserve(0)
+        ring.nodes.intercept = { _ in true }
+        let answer = ring.send(.crossSlot(.validate(held.version)), in: slots[0], to: ring.leader)[0]
+        ring.nodes.run(for: .milliseconds(100))
+        return answer()
+    }
+
+    func test_validation_waitsUntilAMajorityConfirmsTheLeader() {
+        XCTAssertNil(validationWithoutAMajority())
+        #if DEFECTS
+            ring = DatabaseRing { $0.replication.defect = .validateUnconfirmed }
+            XCTAssertEqual(validationWithoutAMajority(), .answer(.count(0)))
+        #endif
     }
 
     func test_heldRequest_goesBeforeTheNextReservation() {
