@@ -200,15 +200,16 @@ class Growing(Base):
 
 class Comparing(unittest.TestCase):
     def test_random_pipelines_have_the_replies_of_redis_while_the_ring_splits_and_merges(self) -> None:
-        """A merge takes over a minute, so only the long run has any."""
-        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3)))
-        addresses = [node.address for node in ring.nodes]
-        compare(self, addresses, 10)
-        with concurrent.futures.ThreadPoolExecutor(1) as pool:
-            for change in settings.amount([reshaping.split_often], [reshaping.split_often, reshaping.shrink, reshaping.split_often]):
-                changing = pool.submit(change, ring)
-                compare(self, addresses, 1_000_000, changing.done)
-                changing.result()
+        """Only the long run merges, which takes over a minute, and goes beyond 1,000 shards, which needs a quiet machine."""
+        changes = settings.amount([reshaping.grow, reshaping.remove_added], [reshaping.split_often, reshaping.shrink, reshaping.grow])
+        for _ in range(settings.amount(3, 1)):
+            with contextlib.closing(Ring(settings.binaries, 3)) as ring, concurrent.futures.ThreadPoolExecutor(1) as pool:
+                addresses = [node.address for node in ring.nodes]
+                compare(self, addresses, 10)
+                for change in changes:
+                    changing = pool.submit(change, ring)
+                    compare(self, addresses, 1_000_000, changing.done)
+                    changing.result()
 
 
 class Converting(Base):
