@@ -64,11 +64,10 @@ extension RedisConversation {
         // A transaction may SELECT another database.
         if isStrict, slot != order.openSlot || !prepared.procedure.scripts.isEmpty { return true }
         guard !redis.redirects, !session.hasOneLog else { return false }
-        if prepared.call.spansSlots || prepared.hasUntriedScript || prepared.procedure.scripts.contains(where: maySpanSlots) {
-            return true
-        }
-        return prepared.procedure.database == .zero
-            && (prepared.call.hasHiddenKeys || prepared.call.handsOver && perKeyOrder.hasOpenWrites(outside: slot))
+        if prepared.call.spansSlots || prepared.procedure.scripts.contains(where: maySpanSlots) { return true }
+        guard prepared.procedure.database == .zero else { return false }
+        return prepared.call.hasHiddenKeys || prepared.hasUntriedScript
+            || prepared.call.handsOver && perKeyOrder.hasOpenWrites(outside: slot)
     }
 
     func maySpanSlots(_ script: Script?) -> Bool {

@@ -299,16 +299,17 @@ final class ShapeTests: XCTestCase {
         #endif
     }
 
-    func test_commandsThatNeedOneShard_andMeetItsSplit_areRefusedWhole() {
-        let texts = ["set {db1}a 1; select 1; set b 1", "set {db1}a 1; flushall"]
+    func test_split_letsATransactionOnTwoDatabasesRun_andRefusesACountOfOneShard() {
         var answers: [() -> Outcome?] = []
         var count = Procedure([RESPCommand([Array("dbsize".utf8)])], in: .zero, .two, isWrite: false)
         count.manner = .alone
         onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
-            answers = (texts.map(transaction) + [.procedure(count)]).flatMap { ring.send($0, to: ring.followers[0]) }
+            answers = ring.send(transaction("set {db2}a 1; select 1; set b 2"), to: ring.followers[0])
+            answers += ring.send(.procedure(count), to: ring.followers[0])
         }
-        XCTAssertEqual(answers.map { ring.wait(for: $0) }, Array(repeating: .refused(.ringHasSplit), count: 3))
-        XCTAssertEqual(run("exists {db1}a"), ":0")
+        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: answers[0])), "+OK +OK +OK")
+        XCTAssertEqual(ring.wait(for: answers[1]), .refused(.ringHasSplit))
+        XCTAssertEqual([run("get {db2}a"), ring.run("get b")], ["1", "2"])
     }
 
     func test_largeTransaction_thatFindsTheRingMerged_isRefused() throws {

@@ -83,6 +83,7 @@ final class RedisConversationTests: RedisTestCase {
 
     /// What the node says of its connections is about this one too, whose answers are just being written.
     func test_commandsOfTheNode_inATransaction_areAnswered() throws {
+        splitTransactions()
         answerInAnyOrder()
         let client = try connect()
         for others in ["", "SET a 1\r\n", "DEL a b c\r\n", "DEL a {a}b\r\nGET a\r\n"] {

@@ -98,6 +98,7 @@ final class RedisRetryTests: RedisTestCase {
     }
 
     func test_partlyDoneWrite_hasAnUnknownOutcome() throws {
+        splitTransactions()
         for failure in [down, .busy("b"), .full("f"), .unknown("u")] {
             failDeadSlot(with: failure)
             for command in ["MSET dead 1 a 1", "MSET a 1 dead 1", "DEL dead a", "UNLINK a dead"] {
@@ -112,6 +113,7 @@ final class RedisRetryTests: RedisTestCase {
     }
 
     func test_writeOfSeveralSlots_isRetryable_onlyIfEveryPartDidNothing() throws {
+        splitTransactions()
         sink.answerAtOnce = { [down] _ in down }
         XCTAssertEqual(try ask(["MSET dead 1 a 1"]), [tryAgain])
         XCTAssertEqual(try ask(["MULTI", "MSET dead 1 a 1", "EXEC"], lines: 4)[3], notDone)

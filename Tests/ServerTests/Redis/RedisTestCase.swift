@@ -23,6 +23,9 @@ class RedisTestCase: ClientsTestCase {
         redis.hasCrossSlotTransactions = false
     }
 
+    /// Only with `-redis-cluster` does a transaction's one command go to its slots in parts.
+    func splitTransactions() { redis.redirects = true }
+
     func put(_ keys: some Sequence<String>) {
         for key in keys {
             sequence += 1

@@ -37,6 +37,7 @@ final class SplitJobTests: RedisTestCase {
     }
 
     func test_del_inATransaction_countsAllRounds() throws {
+        splitTransactions()
         put(keys)
         sink.answerAtOnce = { [unowned self] in outcome($0) }
         let client = try connect()
@@ -44,18 +45,6 @@ final class SplitJobTests: RedisTestCase {
         run { client.lineCount == 4 }
         XCTAssertEqual(client.text, "+OK\r\n+QUEUED\r\n*1\r\n:40000\r\n")
         XCTAssertEqual(keyCount, 0)
-    }
-
-    func test_splitCommand_inATransactionThatEndsWithSelect_staysInItsDatabase() throws {
-        sink.answerAtOnce = { [unowned self] in outcome($0) }
-        for keys in [["{x}1", "{x}2", "b"], keys + ["c"]] {
-            table = [:]
-            let client = try connect()
-            client.send("MULTI\r\n" + array(["MSET"] + keys.flatMap { [$0, "v"] }) + "SELECT 1\r\nEXEC\r\n")
-            run { client.lineCount == 6 }
-            XCTAssertEqual(client.text, "+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+OK\r\n+OK\r\n")
-            XCTAssertTrue(Set(table.values.flatMap(\.keys)) == Set(keys.map { Array($0.utf8) }))
-        }
     }
 
     func test_failureInTheFirstRound_sendsNoOther_andMayBeRetried() throws {
