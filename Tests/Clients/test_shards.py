@@ -161,7 +161,8 @@ class UnderFaults(Base):
             node.door.close()
         # A leader merges nothing in the minute after its start.
         until(lambda: self.disturb(may_kill=False) or first.status()["ring"]["shards"] == 1, 300, "the ring is one shard")
-        self.await_shards(1)
+        # After so many faults a node waits for up to 80 s before it leads again, and until then the ring is not settled.
+        self.await_shards(1, seconds=80 + 60)
         self.assert_nothing_is_lost(self.bank)
         self.assert_backups_are_whole()
 
