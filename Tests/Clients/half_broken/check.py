@@ -62,7 +62,8 @@ def check(site, fault):
     for worker in workers: worker.stop()
     if fault.endswith('disk'): site.await_whole()
     else: site.recover()
-    assert not [request for worker in workers for request in worker.requests if 'no room' in (request.error or '')]
+    refused = [request for worker in workers for request in worker.requests if 'no room' in (request.error or '')]
+    assert not refused, f'{len(refused)} writes were refused, first {refused[:5]}'
     with site.reader() as reader: assert not any(worker.lost(reader) for worker in workers)
 
 
