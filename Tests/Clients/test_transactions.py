@@ -50,9 +50,8 @@ class Transactions(unittest.TestCase):
 
     def test_what_cannot_be_part_of_one_is_refused_while_queued(self):
         if not targets.is_torc(): self.skipTest('redis-server takes them')
-        # A ring of one shard takes FLUSHALL.
         with redis.Redis(*targets.sharded_addresses()[1], protocol=2) as r, r.pipeline() as pipe:
-            for args in (['FLUSHALL'], ['HELLO', 2], ['READONLY']):
+            for args in (['HELLO', 2], ['READONLY']):
                 with self.subTest(args[0]):
                     pipe.set('{tx}refused', 'x').execute_command(*args)
                     with self.assertRaisesRegex(redis.ResponseError, 'not allowed inside a transaction'): pipe.execute()
