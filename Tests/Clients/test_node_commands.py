@@ -79,10 +79,12 @@ class NodeCommands(unittest.TestCase):
     def test_commands_are_timed(self) -> None:
         client = self.connect()
         client('CONFIG RESETSTAT')
-        names = {b'get', b'hset', b'client|id'}
+        names, lines = {b'get', b'hset', b'client|id'}, ['GET timed', 'HSET timed-hash f v', 'CLIENT ID']
 
         def histograms() -> dict:
-            for line in ('GET timed', 'HSET timed-hash f v', 'CLIENT ID'): client(line)
+            # A node samples the first request after a tick, so each command takes its turn as the first after a pause.
+            lines.append(lines.pop(0))
+            for line in lines: client(line)
             found = fields(client('LATENCY HISTOGRAM GET hset client'))
             return found if set(found) == names else {}
         until(histograms, 30, 'each command has been sampled')
