@@ -2,6 +2,9 @@ import TorcBase
 
 /// Drives replication's turn (`Replicator+Turn`), with serving's own work between its steps.
 extension ShardService {
+    /// Far more than any work needs. A loop of requests within this node would otherwise hang a test without a word.
+    private static let roundsPerTurnMax: Int = 20_000
+
     /// To be called about every 50 ms, or less often while `isIdle`.
     /// - Parameter intervals: how many times 50 ms this tick stands for.
     package func onTick(intervals: Int = 1) {
@@ -80,7 +83,10 @@ extension ShardService {
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
 
     private func flush() {
+        var rounds: Int = 0
         repeat {
+            rounds += 1
+            replicator.check(rounds < Self.roundsPerTurnMax, "a turn ends")
             replicator.commitAcknowledged()
             if replicator.isBeyondMemory { parking.resume() }
             if admission.hasDrainedLog { admission.resumeBlocked() }

@@ -272,7 +272,7 @@ package final class Coordinator: LocalCoordinator {
         let number = response.number
         guard let request = inFlight[number] else { return }
         switch response.result {
-        case .outcome(.busy(let reason)) where request.openSends > 1,
+        case .outcome(.busy(let reason)) where request.openSends > 1 && !request.readsSnapshot,
             .outcome(.full(let reason)) where request.openSends > 1:
             guard request.target == node else { return }
             guard request.isWrite else { return retry(number) }
@@ -299,6 +299,7 @@ package final class Coordinator: LocalCoordinator {
         case .running:
             guard request.target == node else { return }
             request.deadline = max(request.deadline, nextDeadline)
+            if let fetch = request.operation.fetch { crossSlot.onToldToWait(fetch.owner) }
             inFlight.setAside(number)
         }
     }
@@ -356,7 +357,7 @@ package final class Coordinator: LocalCoordinator {
         if !provisional.isEmpty { deliverProvisional() }
         if !outcomes.isEmpty { tellOutcomes() }
         if continuations.isAnyDue { continuations.sendDue() }
-        if crossSlot.isAnyComputing { crossSlot.pollThreads() }
+        if crossSlot.dueAt != nil { crossSlot.onTurn() }
         if bundles.dueAt != nil { bundles.startDue() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
@@ -440,6 +441,6 @@ package final class Coordinator: LocalCoordinator {
     package var nextTurnAt: Instant? {
         continuations.isAnyDue || ownWrites != nil || serial.isAnyDue(isInFlight: inFlight.contains)
             ? replicator.now
-            : service.nextTurnAt.orEarlier(crossSlot.pollAt).orEarlier(bundles.dueAt).map { max(replicator.now, $0) }
+            : service.nextTurnAt.orEarlier(crossSlot.dueAt).orEarlier(bundles.dueAt).map { max(replicator.now, $0) }
     }
 }

@@ -126,6 +126,11 @@ final class RequestInFlight {
         contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }
 
+    /// Whether it asks for a further piece of a long reply. No other leader has that snapshot, so it is no use to ask again.
+    var readsSnapshot: Bool {
+        if case .submitted(_, .procedure(let procedure)) = contents, case .piece = procedure.manner { true } else { false }
+    }
+
     /// Any copy answers reads at `one`.
     var isInOrder: Bool { consistency != .one || isWrite }
 

@@ -18,6 +18,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     /// Each thread needs its own Lua interpreter.
     private static let threadsMax: Int = 16
     private static let pollInterval: Duration = .milliseconds(1)
+    private static let tickIntervalMax: Duration = .milliseconds(50)
     /// The most requests that share a driver. They all run in one turn.
     private static let groupMax: Int = 32
     /// Other clients wait during each attempt, so a relocation that keeps losing its locks is given up.
@@ -28,7 +29,11 @@ package final class CrossSlotTransactions: CoordinatorPart {
     package private(set) var counts: Counts = Counts()
     let hotPages: HotPages = HotPages()
     /// When to poll the drivers' threads again; nil if no driver is computing.
-    private(set) var pollAt: Instant?
+    private var pollAt: Instant?
+    private let pacer: RetryPacer = RetryPacer()
+    /// The transactions that a leader has told to wait since the last tick.
+    private var behindLongWork: Set<RequestID> = []
+    private var tickedAt: Instant = .zero
     private var drivers: [CrossSlotDriver] = []
     private var relocations: [RelocationDriver] = []
     private var cuts: [CutOpening] = []
@@ -39,7 +44,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
     var isIdle: Bool {
         drivers.isEmpty && relocations.isEmpty && cuts.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
     }
-    var isAnyComputing: Bool { pollAt != nil }
+    /// When `onTurn` has work.
+    var dueAt: Instant? { pollAt.orEarlier(pacer.dueAt) }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
     /// A run that waits keeps its thread, perhaps for a lock whose holder needs one too. So some threads never wait.
     var hasThreadToWait: Bool { drivers.count { $0.thread != nil } < Self.threadsMax * 3 / 4 }
@@ -137,7 +143,9 @@ package final class CrossSlotTransactions: CoordinatorPart {
         driver.begin()
     }
 
-    func pollThreads() {
+    func onTurn() {
+        pacer.beginDue(now: replicator.now)
+        guard pollAt != nil else { return }
         for driver in drivers where driver.isComputing { driver.pollThread() }
         pollAt = drivers.contains(where: \.isComputing) ? replicator.now + Self.pollInterval : nil
     }
@@ -151,13 +159,24 @@ package final class CrossSlotTransactions: CoordinatorPart {
         coordinator.bundles.onTick()
         coordinator.voteRecovery.onTick()
         drivers.removeAll(where: \.isOver)
-        for driver in drivers { driver.onTick() }
+        // An idle node ticks seldom, and no driver has run meanwhile.
+        let interval: Duration = min(replicator.now.since(exchange(&tickedAt, with: replicator.now)), Self.tickIntervalMax)
+        let told: Set<RequestID> = exchange(&behindLongWork, with: [])
+        for driver in drivers { driver.onTick(after: interval, behindLongWork: told) }
     }
+
+    /// A leader holds one of the transaction's fetches behind long work.
+    func onToldToWait(_ id: TransactionID) { behindLongWork.insert(id.request) }
 
     // MARK: For the drivers
 
     func noteRun() { counts.runs += 1 }
-    func noteRetry() { counts.retries += 1 }
+
+    func retry(after attempts: Int, _ begin: @escaping () -> Void) {
+        counts.retries += 1
+        pacer.retry(after: attempts, now: replicator.now, begin)
+    }
+
     func noteCompleted(_ count: Int) { counts.completed += UInt64(count) }
     func pollSoon() { pollAt = replicator.now }
     func openQueue(at slot: Slot, behind driver: CrossSlotDriver) { queues[slot] = driver }

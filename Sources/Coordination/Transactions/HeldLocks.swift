@@ -41,11 +41,11 @@ final class HeldLocks {
     }
 
     /// One step reaches all reservations at a node.
-    func renew(for owner: TransactionID) {
+    func renew(for owner: TransactionID, isLong: Bool) {
         var leaders: Set<NodeID?> = []
         for slot in slots.keys.sorted() + spans.map(\.slot)
         where leaders.insert(coordinator.replicator.replica(slot).primary?.node).inserted {
-            coordinator.ask(.crossSlot(.renew(owner)), of: [], in: slot) { _ in }
+            coordinator.ask(.crossSlot(.renew(owner, isLong: isLong)), of: [], in: slot) { _ in }
         }
         if let home, let lock = slots[home], lock.mayBePrepared {
             coordinator.ask(.relocation(.ask(lock.ticket, isDriver: true)), of: [], in: home) { _ in }

@@ -216,7 +216,7 @@ extension Operation {
 
 extension FetchAnswer {
     /// About what its entries take in memory.
-    fileprivate var bytes: Int {
+    package var bytes: Int {
         func add(_ sum: Int, _ item: Item) -> Int { sum + 64 + item.name.count + (item.entry?.value.count ?? 0) }
         return items.reduce(walked.reduce(0, add), add)
     }

@@ -8,7 +8,7 @@ extension CrossSlotStep: WireFormat {
         case .fetch(let fetch):
             writer.write(kind: fetch.hasOptions ? 7 : 1, fetch)
             if fetch.hasOptions { fetch.writeOptions(to: &writer) }
-        case .renew(let owner): writer.write(kind: 2, owner)
+        case .renew(let owner, let isLong): writer.write(kind: isLong ? 2 : 10, owner)
         case .validate(let ticket): writer.write(kind: 3, ticket)
         case .release(let ticket): writer.write(kind: 4, ticket)
         case .prepare(let ticket, let home, let effects):
@@ -30,7 +30,7 @@ extension CrossSlotStep: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         switch try reader.readUInt8() {
         case 1: self = .fetch(try reader.read())
-        case 2: self = .renew(try reader.read())
+        case 2: self = .renew(try reader.read(), isLong: true)
         case 3: self = .validate(try reader.read())
         case 4: self = .release(try reader.read())
         case 5: self = try .prepare(reader.read(), home: reader.read(), reader.read())
@@ -44,6 +44,7 @@ extension CrossSlotStep: WireFormat {
             self = .fetch(fetch)
         case 8: self = try .markCut(reader.read(), reader.readUInt64())
         case 9: self = .bundle(try reader.read())
+        case 10: self = .renew(try reader.read(), isLong: false)
         default: throw .invalid("step of a transaction")
         }
     }

@@ -87,7 +87,7 @@ package final class BusyNotices: ServingPart {
         admission.refuseWaiting(in: replica) { refused.contains($0.request.request) ? .busy(Outcome.busyScript) : nil }
     }
 
-    private func isAtWork(_ held: Reservation) -> Bool { reservations.isActive(held) && !held.isBrief }
+    private func isAtWork(_ held: Reservation) -> Bool { held.isLong && reservations.isActive(held) }
 
     private func resolvesEffects(in slot: Slot) -> Bool {
         slotLocks.lock(at: slot).map { $0.isOfLongCommand || $0.intent != nil && $0.state != .open } ?? false

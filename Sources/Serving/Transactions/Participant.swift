@@ -23,7 +23,7 @@ final class Participant: ServingPart {
         case .fetch(let fetch):
             guard let fetched = self.fetch(fetch, in: slot, from: origin, replica, isAttempt: isAttempt) else { return }
             outcome = fetched
-        case .renew(let owner): reservations.renew(owner)
+        case .renew(let owner, let isLong): reservations.renew(owner, isLong: isLong)
         case .release(let ticket): reservations.release(ticket, in: slot, replica)
         case .validate(let ticket) where reservations.reservation(ticket, in: slot) != nil:
             reservations.release(ticket, in: slot, replica)
@@ -49,7 +49,7 @@ final class Participant: ServingPart {
         guard failure == nil else { return .unavailable(responder.failureReason) }
         guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
         let held: Reservation = known ?? reservations.reserve(slot, of: replica, for: fetch, from: origin)
-        held.onFetch(isBrief: fetch.isBrief, runsScript: fetch.runsScript, at: now)
+        held.onFetch(runsScript: fetch.runsScript, at: now)
         if replica.isWide, fetch.span == nil || fetch.isBrief || !has(.listUnlocked) {
             held.lock(fetch.lockedKeys(in: slot), isShared: fetch.isShared)
         }

@@ -18,7 +18,8 @@ final class Reservation {
     let since: Instant
     private(set) var heardAt: Instant
     private(set) var isPrepared: Bool = false
-    private(set) var isBrief: Bool = false
+    /// True once its coordinator has said that the transaction has much work to do.
+    private(set) var isLong: Bool = false
     private(set) var runsScript: Bool = false
     /// True if others may read its keys.
     private(set) var isShared: Bool = false
@@ -51,10 +52,8 @@ final class Reservation {
 
     func lock(hashes: [UInt64], isShared: Bool) { (keys, self.isShared) = (Set(hashes), isShared) }
 
-    func renew(at now: Instant) { heardAt = now }
-    func onFetch(isBrief: Bool, runsScript: Bool = false, at now: Instant) {
-        (self.isBrief, self.runsScript, heardAt) = (isBrief, runsScript, now)
-    }
+    func renew(isLong: Bool, at now: Instant) { (self.isLong, heardAt) = (isLong, now) }
+    func onFetch(runsScript: Bool, at now: Instant) { (self.runsScript, heardAt) = (runsScript, now) }
     func onPrepared() { isPrepared = true }
 
     func add(_ newEvents: [NameEvent], at now: Instant) {

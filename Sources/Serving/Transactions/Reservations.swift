@@ -11,8 +11,8 @@ package final class Reservations: ServingPart {
     /// Slots that may have a reservation.
     private var slots: SlotSet = SlotSet()
     private(set) var ticketCount: UInt64 = 0
-    /// Transactions that have renewed their reservations since the last tick.
-    private var renewed: Set<TransactionID> = []
+    /// Transactions that have renewed their reservations since the last tick, and whether they are long.
+    private var renewed: [TransactionID: Bool] = [:]
     /// When reservations began to keep expiry or garbage collection out of each slot.
     private var starvedSince: [Slot: Instant] = [:]
     package private(set) var contention: Contention = Contention()
@@ -33,7 +33,7 @@ package final class Reservations: ServingPart {
     /// Whether reservations have kept upkeep out of the slot for so long that no new one is granted.
     func mustPause(in slot: Slot) -> Bool { starvedSince[slot].map { now.since($0) > Self.starvationMax } == true }
 
-    func renew(_ owner: TransactionID) { renewed.insert(owner) }
+    func renew(_ owner: TransactionID, isLong: Bool) { renewed[owner] = isLong }
     func noteWait(in slot: Slot) { contention.noteWait(in: slot) }
     /// Lets the simulator start where a node would be after months of load.
     package func skipTickets(_ count: UInt64) { ticketCount += count }
@@ -66,7 +66,6 @@ package final class Reservations: ServingPart {
         let held: Reservation = Reservation(
             issueTicket(in: replica), in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
             at: coordinator, now: now)
-        held.onFetch(isBrief: true, at: now)
         held.lock(hashes: intent.keys, isShared: isShared)
         return add(held, replica)
     }
@@ -76,7 +75,6 @@ package final class Reservations: ServingPart {
     func restore(_ id: SlotLock.ID, locking names: [[UInt8]]?, _ replica: Replica) {
         let owner: TransactionID = TransactionID(startedAt: wallTime, request: RequestID(own: id.version))
         let held: Reservation = add(Reservation(id.version, in: id.slot, for: owner, at: me.node, now: now), replica)
-        held.onFetch(isBrief: true, at: now)
         held.lock(names, isShared: false)
         held.onPrepared()
     }
@@ -125,7 +123,7 @@ package final class Reservations: ServingPart {
 
     /// Expires the reservations of silent coordinators, and tracks starved upkeep.
     func onTick() {
-        guard !slots.isEmpty || !starvedSince.isEmpty else { return renewed = [] }
+        guard !slots.isEmpty || !starvedSince.isEmpty else { return renewed = [:] }
         starvedSince = starvedSince.filter { slot, since in
             now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: slot)
         }
@@ -136,8 +134,8 @@ package final class Reservations: ServingPart {
                 continue
             }
             for held in all {
-                if renewed.contains(held.owner) {
-                    held.renew(at: now)
+                if let isLong = renewed[held.owner] {
+                    held.renew(isLong: isLong, at: now)
                     renewedCount += 1
                 }
                 if !isActive(held), !held.isPrepared || held.otherSlots == nil && !slotLocks.isStored(held) {
@@ -147,6 +145,6 @@ package final class Reservations: ServingPart {
             if starvedSince[slot] == nil, longCommands.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }
         replicator.onTransaction(over: renewedCount)
-        renewed = []
+        renewed = [:]
     }
 }

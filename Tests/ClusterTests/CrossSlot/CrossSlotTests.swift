@@ -151,26 +151,37 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertNotNil(submit(.procedure(.inquiry()), token: 2)?.unavailability)
     }
 
-    func test_request_behindABriefTransactionThatIsStuck_isRefusedByItsDeadline() {
-        var fetch = SlotFetch(for: TransactionID(startedAt: Timestamp(milliseconds: 5), request: RequestID(origin: 9, number: 1)))
-        fetch.isBrief = true
-        _ = ask(.fetch(fetch), 0)
-        let read = ring.send(.get, key: keys[0], in: slots[0], to: ring.followers[0])[0]
-        for _ in 0..<6 {
-            _ = ask(.renew(fetch.owner), 0)
+    /// Renews what `reserve` has reserved for so many steps of 0.3 s.
+    private func hold(_ index: Int, steps: Int, isLong: Bool) {
+        let owner = TransactionID(startedAt: Timestamp(milliseconds: 5), request: RequestID(origin: 9, number: 1))
+        for _ in 0..<steps {
+            _ = ask(.renew(owner, isLong: isLong), index)
             ring.nodes.run(for: .milliseconds(300))
         }
+    }
+
+    func test_request_behindAShortTransactionThatIsStuck_isRefusedByItsDeadline() {
+        _ = reserve(0)
+        let read = ring.send(.get, key: keys[0], in: slots[0], to: ring.followers[0])[0]
+        hold(0, steps: 6, isLong: false)
         guard case .busy = read() else { return XCTFail("\(String(describing: read()))") }
     }
 
+    func test_request_behindATransactionThatWaitsForALongOne_waitsToo() {
+        _ = reserve(1)
+        let write = ring.send(transaction("set {db1}a 1;set {db2}b 2"))[0]
+        hold(1, steps: 1, isLong: true)
+        let read = ring.send(ring.commands("get {db1}a", in: .zero, isWrite: false), in: slots[0], to: ring.followers[0])[0]
+        hold(1, steps: 12, isLong: true)
+        XCTAssertNil(read())
+        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: write)), "+OK +OK")
+        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: read)), "1")
+    }
+
     func test_status_namesWhoWaitsForASlotThatIsHeldLong() {
-        let owner = TransactionID(startedAt: Timestamp(milliseconds: 5), request: RequestID(origin: 9, number: 1))
         _ = reserve(0)
         let read = ring.send(.get, key: keys[0], in: slots[0], to: ring.followers[0])[0]
-        for _ in 0..<10 {
-            _ = ask(.renew(owner), 0)
-            ring.nodes.run(for: .milliseconds(300))
-        }
+        hold(0, steps: 10, isLong: true)
         XCTAssertNil(read())
         let warning = ring.leader.node?.service.admission.lockWarnings.first ?? ""
         XCTAssertTrue(warning.contains("from \(ring.followers[0].id) wait in slot \(slots[0])"), warning)

@@ -34,7 +34,7 @@ final class ManySlotsTests: XCTestCase {
         }
         nodes.run(for: .milliseconds(100))
         XCTAssertEqual(replicator.sizeAllowance.span, .zero)
-        nodes.turn(host) { $0.coordinator.ask(.crossSlot(.renew(owner)), of: [], in: slots[0]) { _ in } }
+        nodes.turn(host) { $0.coordinator.ask(.crossSlot(.renew(owner, isLong: true)), of: [], in: slots[0]) { _ in } }
         nodes.run(for: .milliseconds(200))
         XCTAssertEqual(replicator.sizeAllowance.span, .milliseconds(slots.count))
         XCTAssertTrue(nodes.run(until: { replicator.sizeAllowance.span == .zero }, within: .seconds(4)))

@@ -80,6 +80,18 @@ final class ParallelCommitTests: XCTestCase {
         XCTAssertTrue(areVotesGone)
     }
 
+    /// Its own node refuses each vote within the turn.
+    func test_transaction_atALeaderThatCannotCommit_pausesBetweenItsAttempts() throws {
+        let (leader, followers) = (ring.leader, ring.followers)
+        ring.nodes.isSilenced = { host in followers.contains { $0 === host } }
+        ring.send(ring.commands("set {db1}x 1", in: .zero))
+        ring.nodes.run(for: .milliseconds(150))
+        let outcome = ring.send(.procedure(procedure("incr {db1}a")))[0]
+        ring.nodes.run(for: .milliseconds(150))
+        XCTAssertTrue((4...25).contains(try XCTUnwrap(leader.node).coordinator.crossSlot.counts.retries))
+        XCTAssertEqual(ring.wait(for: outcome), .busy("other transactions kept taking the slots of this one"))
+    }
+
     private func voteAfterTheAbort() -> Outcome? {
         prepare(keys[0])
         XCTAssertEqual(values, "*2 $-1 $-1")

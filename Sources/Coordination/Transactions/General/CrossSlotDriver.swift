@@ -36,6 +36,7 @@ final class CrossSlotDriver {
     private var locks: HeldLocks
     private var failure: StepFailure = StepFailure()
     private var usesLevelSix: Bool = false
+    private var work: TransactionWork = TransactionWork()
     private var renewedAt: Instant
     private var needsThread: Bool = false
     private(set) var thread: SlicedRun<CrossSlotRun.Progress>?
@@ -63,11 +64,9 @@ final class CrossSlotDriver {
         usesLevelSix = settings.obstacleToLevelSix == nil
         settings.trustsGuesses = replicator.has(.commitOnMisses)
         id.attempt += 1
-        (thread, isComputing) = (nil, false)
-        dropRun()
         run = CrossSlotRun(
             requests.map(\.operation), firstSlots: requests.map(\.slot), for: id, seed: replicator.random.next(), settings)
-        (locks, failure, attemptedAt) = (HeldLocks(at: coordinator), StepFailure(), replicator.now)
+        (locks, failure, work, attemptedAt) = (HeldLocks(at: coordinator), StepFailure(), TransactionWork(), replicator.now)
         compute()
     }
 
@@ -134,6 +133,7 @@ final class CrossSlotDriver {
 
     private func fetch(_ misses: Misses) {
         let steps: StepSender = StepSender(coordinator)
+        work.noteRound()
         for survey in misses.surveys.reversed() {
             var fetch: SlotFetch = SlotFetch(for: id)
             fetch.walk = survey.walk
@@ -162,6 +162,7 @@ final class CrossSlotDriver {
             guard case .answer(.fetched(let answer)) = outcome else { return failure.note(outcome, of: steps) }
             if !locks.note(answer, to: fetch, from: slot) { failure.note(.refused(.interrupted), of: steps) }
             guard failure.outcome == nil else { return }
+            work.noteStep(size: answer.bytes)
             run?.add(answer, to: fetch, from: slot)
             var rest: SlotFetch = whole
             (rest.watches, rest.walk, rest.after, rest.ticket) = (
@@ -185,12 +186,17 @@ final class CrossSlotDriver {
     }
 
     /// Keeps the slots reserved while the transaction takes longer than usual.
-    func onTick() {
+    /// - Parameters:
+    ///   - interval: since the last tick.
+    ///   - behindLongWork: the transactions that a leader has told to wait.
+    func onTick(after interval: Duration, behindLongWork: Set<RequestID>) {
+        if isComputing { work.noteComputing(for: interval) }
+        if behindLongWork.contains(id.request) { work.noteWaitForLongWork() }
         if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers() }
         replicator.onTransaction(over: locks.slots.count)
         guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
         renewedAt = replicator.now
-        locks.renew(for: id)
+        locks.renew(for: id, isLong: work.isLong || !usesLevelSix)
     }
 
     // MARK: Followers
@@ -226,6 +232,7 @@ final class CrossSlotDriver {
             case .final(let outcome): end(with: outcome)
             }
         }
+        for piece in plan.effects.values.joined() { work.noteStep(size: piece.bytes) }
         let voteID: TransactionID = TransactionID(startedAt: id.startedAt, request: coordinator.crossSlot.nextID())
         if let vote = PlanVote(plan, of: requests, under: locks, as: voteID, at: coordinator) { return vote.run(onEnd: onEnd) }
         let commit: TwoPhaseCommit = TwoPhaseCommit(
@@ -251,7 +258,7 @@ final class CrossSlotDriver {
     /// Retries or fails an attempt that has had no effect and never will.
     private func abandonAttempt(after failure: Outcome) {
         guard failure == .refused(.interrupted) else { return requests.count > 1 ? separate() : end(with: failure) }
-        // A shard of all slots refuses staged effects at once, so this would loop without ever ending its turn.
+        // A shard of all slots takes no staged effects.
         guard stagedSlots.isEmpty || !service.isOneShard else {
             return end(with: .busy("the ring has just become one shard"))
         }
@@ -259,9 +266,8 @@ final class CrossSlotDriver {
         guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < patience else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }
-        locks.releaseAll()
-        coordinator.crossSlot.noteRetry()
-        beginAttempt()
+        endAttempt()
+        coordinator.crossSlot.retry(after: Int(id.attempt)) { [self] in beginAttempt() }
     }
 
     private func end(with outcome: Outcome) { end(with: requests.map { _ in outcome }) }
@@ -275,10 +281,14 @@ final class CrossSlotDriver {
         }
     }
 
-    private func finish() {
+    private func endAttempt() {
         (thread, isComputing) = (nil, false)
         dropRun()
         locks.releaseAll()
+    }
+
+    private func finish() {
+        endAttempt()
         releaseFollowers()
     }
 }

@@ -142,8 +142,9 @@ package final class BundleScheduler: CoordinatorPart {
         let time: Duration = elapsed(transaction.since)
         if case .lost = end, time < replicator.settings.requestTimeout || transaction.attemptCount < Self.attemptsMin {
             contendedUntil = replicator.now + Self.contentionTime
-            coordinator.crossSlot.noteRetry()
-            return attempt(transaction, locksFirst: true)
+            return coordinator.crossSlot.retry(after: transaction.attemptCount) { [unowned self] in
+                attempt(transaction, locksFirst: true)
+            }
         }
         let (requests, commits): ([Request], [KeyChange.Write]) = (transaction.requests, transaction.attempt?.commits ?? [])
         running.removeAll { $0 === transaction }

@@ -189,16 +189,11 @@ final class Workload {
                 if pending[token]?.retriesLeft == attempt { retryOrGiveUp(token) }
             }
         }
-        let hasListings: Bool = world.settings.hasCrossSlot || world.settings.hasRelocations
-        let rounds: Int =
-            world.settings.hasLongCommands ? Workload.roundsBehindLongCommands : hasListings ? Workload.roundsBehindListings : 1
-        awaitAnswer(to: token, attempt: attempt, rounds: rounds)
+        awaitAnswer(to: token, attempt: attempt, rounds: world.settings.hasLongCommands ? Workload.roundsBehindLongCommands : 1)
     }
 
     /// A request is not timed out while it waits behind long commands.
     private static let roundsBehindLongCommands: Int = 10
-    /// Nor behind a SWAPDB or a KEYS in a transaction, which hold every slot and may themselves wait for a failover.
-    private static let roundsBehindListings: Int = 2
 
     private func awaitAnswer(to token: UInt64, attempt: Int, rounds: Int) {
         world.schedule(after: Workload.patience) { [unowned self] in
