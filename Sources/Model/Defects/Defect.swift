@@ -254,6 +254,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case skipProbation = "skip-probation"
     case followWhileFull = "follow-while-full"
     case spareNeededMembers = "spare-needed-members"
+    case refuseBeforeSparing = "refuse-before-sparing"
     case ignoreShrunkShards = "ignore-shrunk-shards"
     case replayAnyLogWhileFull = "replay-any-log-while-full"
     case compareForPendingWrites = "compare-for-pending-writes"

@@ -10,10 +10,15 @@ import TorcWire
 /// spare that member (`Excuses`). A node with a shortage starts no copy, and joins no shard. So clients cannot fill a node so far
 /// that the ring loses it.
 package final class Capacity: ReplicationPart {
+    /// A healthy member is in step a round trip after an epoch begins or its link returns.
+    private static let sparingPatience: Duration = .milliseconds(500)
+
     /// Of the reachable nodes, including this one.
     private var shortages: [NodeID: Shortage] = [:]
     /// The shards to copy once this node has space again.
     private var postponed: ShardSet = ShardSet()
+    /// Since when the writes of each shard have waited for it to spare a full member.
+    private var sparingWaits: [ShardID: (epoch: Epoch, since: Instant)] = [:]
 
     /// This node has run out of disk space or memory; nil if it has recovered.
     /// - Returns: true if that is news.
@@ -38,6 +43,7 @@ package final class Capacity: ReplicationPart {
 
     /// Call this in every tick, and when a node has become degraded or has recovered.
     func reconsider() {
+        if !sparingWaits.isEmpty { sparingWaits = sparingWaits.filter { !hasSpace(in: replica($0.key)) } }
         let mayRefuse: Bool =
             shortages.keys.contains { !fitness.isDegraded($0) }
             || !shortages.isEmpty && !replicator.ledReplicas.allSatisfy(hasSpace)
@@ -104,6 +110,15 @@ package final class Capacity: ReplicationPart {
     package func refusal(in replica: Replica, where forbids: (Shortage) -> Bool) -> String? {
         guard !shortages.isEmpty, !has(.fillShortMembers) else { return nil }
         return firstShortage(in: replica, where: forbids).map { describe($1, of: $0) }
+    }
+
+    /// Whether new data should wait rather than be refused: a majority has space, and only needs a moment to get in step.
+    package func expectsSpace(in replica: Replica) -> Bool {
+        guard !hasSpace(in: replica), let configuration = replica.configuration, !has(.refuseBeforeSparing) else { return false }
+        let healthy: Int = configuration.members.count { isAlive($0) && hasSpace($0) && !fitness.isDegraded($0.node) }
+        guard healthy >= configuration.majority else { return false }
+        if sparingWaits[replica.shard]?.epoch != replica.epoch { sparingWaits[replica.shard] = (replica.epoch, now) }
+        return now.since(sparingWaits[replica.shard]?.since ?? now) < Self.sparingPatience
     }
 
     package func hasSpace(in replica: Replica) -> Bool {

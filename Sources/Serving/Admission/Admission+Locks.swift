@@ -47,6 +47,9 @@ extension Admission {
             return false
         }
         if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request, replica) }
+        if !replicator.acceptsAllData, mayAddData(request.operation), replicator.capacity.expectsSpace(in: replica) {
+            return true
+        }
         switch request.operation {
         // A new reservation yields to the requests that waited for the last one, and to overdue upkeep.
         case .crossSlot(.fetch(let fetch)):
@@ -57,6 +60,16 @@ extension Admission {
         case .crossSlot(.bundle(let step)): return step.isWrite && lacksSpace(request, replica)
         case .write, .batch: return lacksSpace(request, replica)
         default: return false
+        }
+    }
+
+    /// A script shows that only by running, and a transaction learns of a shortage when it fetches.
+    private func mayAddData(_ operation: Operation) -> Bool {
+        switch operation {
+        case .procedure(let procedure): procedure.isWrite
+        case .crossSlot(.fetch(let fetch)): !fetch.isShared
+        case .crossSlot(.bundle(.run(_, let isShared))): !isShared
+        default: Shortage.memory.forbids(operation)
         }
     }
 

@@ -68,6 +68,17 @@ final class FullMemberTests: XCTestCase {
         }
     }
 
+    /// The next leader opens with the vote of the full member, before the third is in step.
+    func test_fullLeader_refusesNothing_whileTheOthersAreSlowToMeet() {
+        for defect in [nil, Defect.refuseBeforeSparing] {
+            let scene = Scene(defect: defect)
+            let others = scene.nodes.dropFirst()
+            for (from, to) in zip(others, others.reversed()) { scene.world.perform(.slowWay(from: from, to: to, factor: 60)) }
+            scene.world.perform(.fillDisk(scene.nodes[0], for: .seconds(600)))
+            XCTAssertEqual(scene.set(0..<20) == 20, defect == nil)
+        }
+    }
+
     func test_fullMember_withTheMutant_keepsTakingData() {
         let scene = Scene(defect: .followWhileFull)
         scene.fill(scene.nodes[1])

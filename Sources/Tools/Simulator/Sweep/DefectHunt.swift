@@ -22,7 +22,7 @@ package struct DefectHunt: Sendable {
         .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs, .forgetSharedRequestIDs, .readPastOwnWrites,
         .forgetLoadedExpiries, .abandonParkedRequests, .ignoreDegradedNodes, .judgeNodesAlone, .degradeMajorities, .skipProbation,
         .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
-        .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed,
+        .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing,
     ]
 
     package let defect: Defect
