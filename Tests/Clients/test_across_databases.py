@@ -84,6 +84,8 @@ class Observing(OnSharedRing):
     def test_the_events_of_a_pipeline_or_transaction_come_in_the_order_of_its_commands(self) -> None:
         commands = [("set", key, 1) for key in KEYS] + [("rename", key, f"{key}:new") for key in KEYS]
         commands += [("multi",), *[("rename", f"{key}:new", key) for key in KEYS], ("exec",), ("del", *KEYS)]
+        # Too large for one round of syncs.
+        commands += [("eval", "for _, key in ipairs(KEYS) do redis.call('set', key, string.rep('x', 60000)) end", len(KEYS), *KEYS)]
 
         def events(address: tuple[str, int], other: tuple[str, int]) -> list[tuple[bytes, bytes]]:
             client = self.enterContext(redis.Redis(*other))
@@ -92,7 +94,7 @@ class Observing(OnSharedRing):
             with client.pubsub() as listener:
                 listener.psubscribe("__keyevent*"), listener.get_message(timeout=10)
                 pipeline(self.link(address), commands)
-                return [(message["channel"], message["data"]) for message in [listener.get_message(timeout=10) for _ in range(6 * len(KEYS))]]
+                return [(message["channel"], message["data"]) for message in [listener.get_message(timeout=10) for _ in range(7 * len(KEYS))]]
 
         ours, theirs = targets.sharded_addresses(), targets.oracle().address
         self.assertEqual(events(ours[0], ours[-1]), events(theirs, theirs))

@@ -25,6 +25,8 @@ final class TwoPhaseCommit {
     private var others: [SlotLock.ID] = []
     private(set) var stagedSlots: [Slot] = []
     private var writes: [KeyChange.Write] = []
+    /// Those that this node publishes, because the leaders would do so in any order.
+    private var events: [NameEvent] = []
 
     init(
         of requests: [CrossSlotRequest], under locks: HeldLocks, at coordinator: Coordinator, onDecided: @escaping () -> Void,
@@ -44,7 +46,8 @@ final class TwoPhaseCommit {
         locks.home = name != nil ? requests[0].slot : plan.effects.keys.min()
         let home: SlotLock.ID? = locks.home.flatMap(locks.id)
         if home != nil { coordinator.lockRecovery.forgetFinished() }
-        if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = effects }
+        if coordinator.service.layout == .auto, plan.effects.count > 1 { events = plan.events }
+        if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = withoutOwnEvents(effects) }
         let steps: StepSender = StepSender(coordinator)
         for span in exchange(&locks.spans, with: []) { validate(span, by: steps) }
         for (slot, lock) in locks.slots.sorted(by: { $0.key > $1.key }) {
@@ -85,10 +88,17 @@ final class TwoPhaseCommit {
         if id != home { others.append(id) }
         if pieces[0].isStaged { stagedSlots.append(id.slot) }
         for piece in pieces {
-            steps.add(.crossSlot(.prepare(id.version, home: home, piece)), to: id.slot, bytes: piece.bytes) { [self] in
+            let step: CrossSlotStep = .prepare(id.version, home: home, withoutOwnEvents(piece))
+            steps.add(.crossSlot(step), to: id.slot, bytes: piece.bytes) { [self] in
                 if case .written = $0 {} else { failure.note($0, of: steps) }
             }
         }
+    }
+
+    private func withoutOwnEvents(_ effects: SlotEffects) -> SlotEffects {
+        var effects: SlotEffects = effects
+        if !events.isEmpty { effects.events = [] }
+        return effects
     }
 
     private func decide(at home: SlotLock.ID, answer: WriteAnswer) {
@@ -104,6 +114,7 @@ final class TwoPhaseCommit {
                 endWithEarlierDecision(kept, version, timestamp, home: home)
             case .written(let version, let timestamp, _):
                 note(version, in: home.slot)
+                for event in exchange(&events, with: []) { coordinator.service.keyEvents.publish(event) }
                 announce(home, decidedAt: timestamp)
                 onDecided()
             case .unknown: deferToHome(home, with: outcome)
