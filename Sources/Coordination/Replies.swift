@@ -16,6 +16,10 @@ package protocol Replies: AnyObject {
     /// The next piece of a long reply, in RESP; `complete` brings the last.
     func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception
 
+    /// Drops the pieces of a long reply, so that its command can run again.
+    /// - Returns: false if its client has sent a later command, whose effect the new reply might show.
+    func discardPieces(ofReplyTo token: UInt64) -> Bool
+
     /// Comes before the outcome of a cross-slot transaction.
     /// - Parameters:
     ///   - writes: the log entries that hold its changes and nobody else's.
@@ -34,6 +38,7 @@ extension Replies {
     package func noteTransaction(_ token: UInt64, writes: [KeyChange.Write], reported: KeyChange.Write) {}
 
     package func take(_ piece: ArraySlice<UInt8>, ofReplyTo token: UInt64) -> PieceReception { .withTheLast }
+    package func discardPieces(ofReplyTo token: UInt64) -> Bool { false }
 
     package func answer(_ token: UInt64, _ answer: AnswerView, servedBy server: NodeID) {
         complete(token, with: Outcome(answer), servedBy: server)

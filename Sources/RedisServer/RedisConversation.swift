@@ -292,6 +292,12 @@ final class RedisConversation: Conversation {
         return .taken
     }
 
+    func discardPieces(ofReplyTo sequence: UInt64) -> Bool {
+        guard sequence + 1 == answers.tail else { return false }
+        _ = takePieces(of: sequence)
+        return true
+    }
+
     func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write) {
         tracker?.noteTransaction(writes: writes, reported: reported)
     }

@@ -24,6 +24,11 @@ extension Clients: Replies {
         return reception
     }
 
+    package func discardPieces(ofReplyTo token: UInt64) -> Bool {
+        let token: ClientToken = ClientToken(rawValue: token)
+        return connection(of: token)?.conversation.discardPieces(ofReplyTo: token.sequence) == true
+    }
+
     package func noteTransaction(_ token: UInt64, writes: [KeyChange.Write], reported: KeyChange.Write) {
         connection(of: ClientToken(rawValue: token))?.conversation.noteTransaction(writes: writes, reported: reported)
     }

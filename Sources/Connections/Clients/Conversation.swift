@@ -57,6 +57,8 @@ package protocol Conversation: AnyObject {
     func refuse(_ sequence: UInt64, _ reason: String)
     /// Offers a piece of a long reply ahead of its outcome.
     func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> PieceReception
+    /// See `Replies.discardPieces`.
+    func discardPieces(ofReplyTo sequence: UInt64) -> Bool
     /// Reports the writes of its cross-slot transaction, for client-side caching.
     func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write)
 }
@@ -68,6 +70,7 @@ extension Conversation {
         complete(sequence, with: Outcome(answer), servedBy: server)
     }
     package func take(_ piece: ArraySlice<UInt8>, ofReplyTo sequence: UInt64) -> PieceReception { .withTheLast }
+    package func discardPieces(ofReplyTo sequence: UInt64) -> Bool { false }
     package func noteTransaction(writes: [KeyChange.Write], reported: KeyChange.Write) {}
 }
 

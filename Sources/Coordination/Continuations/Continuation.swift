@@ -22,6 +22,8 @@ final class Continuation {
         init(in slot: Slot, number: UInt64, since: Version) { (self.slot, self.number, self.since) = (slot, number, since) }
     }
 
+    private static let restartsMax: Int = 2
+
     let token: UInt64
     let slot: Slot
     var consistency: Consistency
@@ -36,9 +38,12 @@ final class Continuation {
     var isCancelled: Bool = false
     /// The reply so far, for a client that needs it whole.
     var pieces: [UInt8] = []
+    /// How often a long reply may begin again after it has lost its snapshot.
+    var restartsLeft: Int = 0
     var deadlineBucket: UInt64?
 
     init(_ token: UInt64, _ procedure: Procedure, in slot: Slot, _ consistency: Consistency) {
         (self.token, self.procedure, self.slot, self.consistency) = (token, procedure, slot, consistency)
+        if procedure.manner == .alone, !procedure.isWrite { restartsLeft = Self.restartsMax }
     }
 }

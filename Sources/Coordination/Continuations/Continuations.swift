@@ -48,6 +48,7 @@ final class Continuations: CoordinatorPart {
         let known: Continuation? = items.isEmpty ? nil : items[token]
         guard let next = outcome.procedureReply?.sequel else {
             guard let known else { return replies.complete(token, with: outcome, servedBy: node) }
+            if case .busy = outcome, restartReply(of: known) { return }
             return end(
                 known, with: known.pieces.isEmpty ? outcome : outcome.resp.map { Outcome(reply: known.pieces + $0) } ?? outcome,
                 node)
@@ -74,6 +75,17 @@ final class Continuations: CoordinatorPart {
             if item.consistency == .one { item.consistency = .quorum }
             unfinished.append(item)
         }
+    }
+
+    /// A snapshot ends with its leader's epoch. The client has seen nothing of the reply yet, so the read can begin again.
+    private func restartReply(of item: Continuation) -> Bool {
+        guard case .piece = item.procedure.manner, item.waiters.isEmpty, item.restartsLeft > 0,
+            replies.discardPieces(ofReplyTo: item.token)
+        else { return false }
+        (item.procedure.manner, item.pieces, item.restartsLeft) = (.alone, [], item.restartsLeft - 1)
+        // At once, before the client can send a later command.
+        send(item)
+        return true
     }
 
     private func begin(_ item: Continuation, _ next: ProcedureReply.Sequel, _ outcome: Outcome, _ positions: [Slot: Version]) {

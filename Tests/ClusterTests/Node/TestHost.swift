@@ -30,6 +30,7 @@ final class TestHost: NodeHost, Replies {
     private(set) var answers: [UInt64: Outcome] = [:]
     var servers: [UInt64: NodeID] = [:]
     private(set) var answeredTwice: [UInt64] = []
+    var hasLaterCommands = false
     private(set) var wanted: [NodeID: NodeAddress] = [:]
     var seeds: [NodeAddress] = []
     /// How far its clock is ahead of the true time, in milliseconds.
@@ -196,6 +197,8 @@ final class TestHost: NodeHost, Replies {
             complete(other, with: item.1, servedBy: id)
         }
     }
+
+    func discardPieces(ofReplyTo token: UInt64) -> Bool { !hasLaterCommands }
 
     func complete(_ token: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         found[token] = nil

@@ -153,6 +153,27 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(hosts.map { replica($0)?.tally.spaces.isEmpty }, [true, true, true], "no page and no garbage stays")
     }
 
+    func test_longReply_whoseLeaderDies_beginsAgain_unlessALaterCommandMayHaveRun() {
+        for hasLaterCommands in [false, true] {
+            setUp()
+            fillList(2_000)
+            hosts[1].hasLaterCommands = hasLaterCommands
+            nodes.intercept = { [leader = hosts[0]] message in
+                guard case .request = message else { return false }
+                return leader.node?.service.executor.snapshots.isEmpty == false
+            }
+            submit(commands("lrange list 0 -1", isWrite: false), at: hosts[1])
+            nodes.run(for: .milliseconds(20))
+            XCTAssertNil(hosts[1].answers[token])
+            nodes.intercept = { _ in false }
+            nodes.kill(hosts[0])
+            let isBusy = if case .busy = outcome() { true } else { false }
+            XCTAssertEqual(isBusy, hasLaterCommands)
+            let element = " $200 " + String(repeating: "x", count: 200)
+            XCTAssertTrue(hasLaterCommands || replies(to: token) == ["*2000" + String(repeating: element, count: 2_000)])
+        }
+    }
+
     /// Behind a pending write, a lone node runs such a read as the leader.
     func test_longReply_atOne_thatTheLeaderBegins_isWhole() {
         nodes = TestNodes()
