@@ -78,6 +78,8 @@ struct RingSummary {
         guard !absent.isEmpty || nodes(reporting: Self.brokenLinksFigure).isEmpty else {
             return sentences + ["A link between nodes is broken."]
         }
+        // Writes are refused already.
+        guard fullNodes.isEmpty else { return sentences }
         let isWhole: Bool = absent.isEmpty && degraded.allSatisfy(\.why.acknowledges)
         switch redundancy.failuresTolerated {
         case 0: sentences.append(isWhole ? "One failure stops writes." : "One more failure stops writes.")

@@ -43,7 +43,7 @@ final class HealthTests: XCTestCase {
         )
         XCTAssertEqual(
             summary([node("a", leads: 16_384), node("b"), node("c")], tolerates: 1, full: [NodeID("b")!]),
-            "All 3 nodes are up. b is out of space, so writes that add data are refused. Any one node may fail. Free some space, or delete keys."
+            "All 3 nodes are up. b is out of space, so writes that add data are refused. Free some space, or delete keys."
         )
         XCTAssertEqual(
             summary([node("a", leads: 16_384, waitingFor: "an operator")], tolerates: 0),
