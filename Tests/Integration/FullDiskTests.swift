@@ -72,7 +72,11 @@ final class FullDiskTests: IntegrationTestCase {
         try ring[1].waitUntilItSays("it is degraded, because it is out of space")
 
         for number in 10..<count { try client.delete("key-\(number)") }
-        try ring[1].waitUntilItSays("this node is no longer degraded")
+        // While it filled up, it may have found room for a moment.
+        try poll(until: "it has room for good", within: .seconds(60)) {
+            let lines = ring[1].process.errors.split(separator: "\n")
+            return lines.last { $0.contains("degraded") }?.contains("this node is no longer degraded") == true
+        }
         ring.kill(2)
         try poll(until: "it has caught up", within: .seconds(60)) {
             try client.ask(LineClient.setRequest("more", "value")).isSuccess
