@@ -14,14 +14,16 @@ from outcome import CLOSE_CALL, Outcome
 
 # Each worker's servers get ports that no other worker uses, so nobody takes the port of a node while it restarts.
 FIRST_PORT, PORTS, WORKERS_MAX = 10_000, 1_250, 8
+# A job that runs when the processor is idle may wait for most of the others.
+IDLE_SECONDS_MAX = 3600
 
 
 @dataclasses.dataclass
 class Job:
     name: str
     command: list[str]
-    # Generous, since a job that runs when the processor is idle may wait for most of the others.
-    seconds_max: int = 3600
+    # A job that hangs is ended and named well before CI's own time is up.
+    seconds_max: int = 900
     # True for a script whose exit code is its whole result. Any other job must name the tests that it ran.
     is_one_test: bool = False
 
@@ -92,7 +94,8 @@ class Runner:
                 process = subprocess.Popen(job.command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=environment,
                                            start_new_session=True, preexec_fn=run_when_idle if when_idle else None)
                 self.running.add(process)
-            limit = threading.Timer(job.seconds_max, signal_group, (process, signal.SIGTERM))
+            seconds_max = IDLE_SECONDS_MAX if when_idle else job.seconds_max
+            limit = threading.Timer(seconds_max, signal_group, (process, signal.SIGTERM))
             limit.daemon = True
             limit.start()
             _, status, usage = os.wait4(process.pid, 0)
@@ -102,7 +105,9 @@ class Runner:
             with self.lock: self.running.remove(process)
             output.seek(0)
             text = output.read().decode(errors='replace')
-        return process.returncode, text, time.monotonic() - began, usage.ru_utime + usage.ru_stime
+        seconds = time.monotonic() - began
+        if seconds >= seconds_max: text += f'\nerror: it did not end within {seconds_max} s\n'
+        return process.returncode, text, seconds, usage.ru_utime + usage.ru_stime
 
     def report(self, job: Job, code: int, output: str, seconds: float, processor_seconds: float) -> None:
         outcome = Outcome.of(code, output, is_one_test=job.is_one_test, is_strict=bool(os.environ.get('CI')))

@@ -85,7 +85,8 @@ def start_all(runner: Runner, folder: str) -> None:
     runner.run_alone([job for job in jobs if job.name in ALONE])
     virtual = [job for job in jobs if VIRTUAL_TIME.match(job.name)]
     real = [job for job in jobs if job not in virtual and job.name not in ALONE]
-    suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'], is_one_test=True)
+    suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'],
+                seconds_max=3600, is_one_test=True)
     instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
     model = Job('the model of splits and merges', [sys.executable, '-B', 'Tests/Models/shapes.py'], is_one_test=True)
     # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.

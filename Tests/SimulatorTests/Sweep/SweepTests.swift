@@ -37,11 +37,14 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(request)).run())
     }
 
-    /// For a minute, or for as many seconds as TORC_SIM_SECONDS says.
+    /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60
-        let first = UInt64.random(in: 1_000_000..<1_000_000_000_000)
-        print("fresh seeds from \(first) on, for \(seconds) s")
+        let first =
+            ProcessInfo.processInfo.environment["TORC_SIM_FROM"].flatMap { UInt64($0) }
+            ?? .random(in: 1_000_000..<1_000_000_000_000)
+        // Unbuffered, since a broken invariant ends the process.
+        FileHandle.standardError.write(Data("fresh seeds from \(first) on, for \(seconds) s\n".utf8))
         let summary = sweep(first..<(first + 1_000_000_000), within: .seconds(seconds))
         print(
             "\(summary.runs) runs, \(summary.elapsed.wholeMilliseconds / 1_000) s of virtual time, "
