@@ -38,13 +38,18 @@ def shrink(ring: Ring) -> None:
 
 
 def keep_reshaping(ring: Ring, say: Callable[[str], None]) -> None:
-    """Goes on until the program ends."""
+    """Goes on until the ring's first node ends."""
+    first = ring.nodes[0].process
 
     def cycle() -> None:
-        while True:
-            grow(ring)
-            say(f"the ring has split into {shard_count(ring)} shards")
-            shrink(ring)
-            say("the ring has merged")
+        try:
+            while True:
+                grow(ring)
+                say(f"the ring has split into {shard_count(ring)} shards")
+                shrink(ring)
+                say("the ring has merged")
+        except Exception:
+            if first.poll() is None:
+                raise
 
     threading.Thread(target=cycle, daemon=True).start()
