@@ -361,7 +361,7 @@ package final class Coordinator: LocalCoordinator {
         if bundles.dueAt != nil { bundles.startDue() }
         if fetched.areMany { deleteFetchedReplies() }
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
-        if !serial.isEmpty { resend(serial.takeDue(isInFlight: inFlight.contains)) }
+        if !serial.isEmpty { resend(serial.takeDue(now: replicator.now, isInFlight: inFlight.contains)) }
         guard replicator.isAnyReconfigured else { return }
         if wasOneShard != service.isOneShard { followShape() }
         let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
@@ -376,10 +376,12 @@ package final class Coordinator: LocalCoordinator {
         guard !wasOneShard, !replicator.has(.resendTogetherAfterSplit) else { return }
         let open: [UInt64] = inFlight.numbers { $0.onEnd == nil && $0.isInOrder }
         serial.begin(open.compactMap { number in inFlight[number].map { (number, $0.token) } })
-        // A long pipeline takes longer one request at a time. The shards remember ids for longer than this.
-        for number in open where serial.holds(number) {
-            inFlight[number]?.deadline = nextDeadline + replicator.settings.requestTimeout * 2
-        }
+        // The first of each line may use up a deadline of its own.
+        extendDeadlines(of: open.filter(serial.holds), to: nextDeadline + replicator.settings.requestTimeout * 2)
+    }
+
+    private func extendDeadlines(of numbers: [UInt64], to time: Instant) {
+        for number in numbers { if let request = inFlight[number] { request.deadline = max(request.deadline, time) } }
     }
 
     private func tellOutcomes() {
@@ -428,6 +430,7 @@ package final class Coordinator: LocalCoordinator {
         continuations.onTick()
         crossSlot.onTick()
         deleteFetchedReplies()
+        if !serial.isEmpty { extendDeadlines(of: serial.takeAdvancing(), to: nextDeadline) }
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
         let clock: Instant = replicator.timeoutClock

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcWire
 
 /// Keeps a connection's order when a ring of one shard splits under its open requests.
@@ -8,7 +9,13 @@ struct SerialResends {
     private struct Line {
         var current: (number: UInt64, token: UInt64)
         var rest: ArraySlice<(number: UInt64, token: UInt64)> = []
+        var advancedAt: Instant = .zero
+        /// True if a request has ended promptly since `takeAdvancing` was last called.
+        var isAdvancing: Bool = false
     }
+
+    /// A request that takes longer may have been refused at its deadline, and those behind it must not each wait as long.
+    private static let promptTime: Duration = .milliseconds(500)
 
     private var lines: [Line] = []
     private var held: Set<UInt64> = []
@@ -44,16 +51,26 @@ struct SerialResends {
     }
 
     /// - Returns: the requests whose turn has come.
-    mutating func takeDue(isInFlight: (UInt64) -> Bool) -> [UInt64] {
+    mutating func takeDue(now: Instant, isInFlight: (UInt64) -> Bool) -> [UInt64] {
         var due: [UInt64] = []
         for index in lines.indices {
             while hasEnded(lines[index], isInFlight), let next = lines[index].rest.popFirst() {
-                lines[index].current = next
+                if now.since(lines[index].advancedAt) < Self.promptTime { lines[index].isAdvancing = true }
+                (lines[index].current, lines[index].advancedAt) = (next, now)
                 held.remove(next.number)
                 if isInFlight(next.number) { due.append(next.number) }
             }
         }
         lines.removeAll(where: \.rest.isEmpty)
         return due
+    }
+
+    /// - Returns: the requests that wait only because their line is long, and so deserve more time.
+    mutating func takeAdvancing() -> [UInt64] {
+        var numbers: [UInt64] = []
+        for index in lines.indices where exchange(&lines[index].isAdvancing, with: false) {
+            numbers += [lines[index].current.number] + lines[index].rest.map(\.number)
+        }
+        return numbers
     }
 }
