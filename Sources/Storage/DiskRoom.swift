@@ -6,24 +6,32 @@ import Synchronization
 /// place a second time before the log lets go of it, and so does what RocksDB merges. Where no more than that is free the disk
 /// is short of room, and takes no more data; shortly before, it is tight: what can be given back is.
 ///
-/// Invariant: what a node still writes once its disk is short has room. So half of what is kept free is for what the node
-/// does by itself and for deletes alone. Who looks comes late where processors are few, so what is written since the last look counts
-/// (`take`).
+/// Invariants:
+/// - What a node still writes once its disk is short has room: half of the reserve is only for deletes and the node's own work.
+/// - A copy stops while a merge still fits. Otherwise the deletes that it has brought would never free their space.
+///
+/// A look comes late where processors are few, so what has been written since the last one counts too (`take`).
 final class DiskRoom: Sendable {
     private enum State: UInt8, AtomicRepresentable {
         case ample
         case tight
         case short
-        case nearlyFull
     }
 
     /// What is kept free in any case: a sixth of the disk, and no more than this.
     static let reserveMax = 1 << 30
 
+    private static func reserve(ofDisk bytes: UInt64) -> Int { min(Int(clamping: bytes / 6), reserveMax) }
+
+    /// How much one merge may write. It is well below the half of the reserve at which copies stop.
+    static func mergeBytes(ofDisk bytes: UInt64 = .max) -> Int { reserve(ofDisk: bytes) / 3 }
+
     private let path: String
     private let state = Atomic(State.ample)
     /// How many bytes may come from the last look on, before the disk is short.
     private let left = Atomic(Int.max)
+    /// The same before it is nearly full.
+    private let leftUntilFull: Atomic<Int> = Atomic(Int.max)
 
     init(path: String) {
         self.path = path
@@ -32,12 +40,15 @@ final class DiskRoom: Sendable {
 
     var isShort: Bool { wasShort || left.load(ordering: .relaxed) <= 0 }
     /// As of the last look.
-    private var wasShort: Bool { state.load(ordering: .relaxed).rawValue >= State.short.rawValue }
-    var isNearlyFull: Bool { state.load(ordering: .relaxed) == .nearlyFull }
+    private var wasShort: Bool { state.load(ordering: .relaxed) == .short }
+    var isNearlyFull: Bool { leftUntilFull.load(ordering: .relaxed) <= 0 }
     var isAmple: Bool { state.load(ordering: .relaxed) == .ample }
 
     /// So many bytes come to the log.
-    func take(_ bytes: Int) { left.subtract(bytes, ordering: .relaxed) }
+    func take(_ bytes: Int) {
+        left.subtract(bytes, ordering: .relaxed)
+        leftUntilFull.subtract(bytes, ordering: .relaxed)
+    }
 
     /// Whether so many bytes are free now.
     func fits(_ bytes: Int) -> Bool { FileSystem.space(path).map { $0.free > bytes } ?? true }
@@ -45,14 +56,14 @@ final class DiskRoom: Sendable {
     /// Takes a microsecond, or as long as the disk does not answer.
     /// - Parameter bytes: that take their place a second time before they leave the first.
     func look(waiting bytes: Int) {
-        guard let space = FileSystem.space(path) else { return }
-        let reserve = min(Int(clamping: space.total / 6), Self.reserveMax)
-        let needed = reserve + bytes
-        let free = Int(clamping: space.free)
+        if let space = FileSystem.space(path) { note(free: Int(clamping: space.free), of: space.total, waiting: bytes) }
+    }
+
+    func note(free: Int, of total: UInt64, waiting bytes: Int) {
+        let reserve: Int = Self.reserve(ofDisk: total)
+        let needed: Int = reserve + bytes
         let next: State =
-            if free < needed - reserve / 2 {
-                .nearlyFull
-            } else if free < needed || wasShort && free < needed / 4 * 5 {
+            if free < needed || wasShort && free < needed / 4 * 5 {
                 // There is room again when there is a quarter more.
                 .short
             } else {
@@ -61,5 +72,6 @@ final class DiskRoom: Sendable {
         state.store(next, ordering: .relaxed)
         // Each takes its place twice.
         left.store(max(free - needed, 0) / 2 + 1, ordering: .relaxed)
+        leftUntilFull.store((free - needed + reserve / 2) / 2, ordering: .relaxed)
     }
 }

@@ -73,9 +73,14 @@ final class FullDiskTests: IntegrationTestCase {
 
         for number in 10..<count { try client.delete("key-\(number)") }
         // While it filled up, it may have found room for a moment.
-        try poll(until: "it has room for good", within: .seconds(60)) {
-            let lines = ring[1].process.errors.split(separator: "\n")
-            return lines.last { $0.contains("degraded") }?.contains("this node is no longer degraded") == true
+        var lines: [Substring] { ring[1].process.errors.split(separator: "\n") }
+        do {
+            try poll(until: "it has room for good", within: .seconds(60)) {
+                lines.last { $0.contains("degraded") }?.contains("this node is no longer degraded") == true
+            }
+        } catch {
+            let free = try FileManager.default.attributesOfFileSystem(forPath: dataPath("server2"))[.systemFreeSize]
+            return XCTFail("\(error); free bytes: \(free ?? "?"); its log ends with: \(lines.suffix(8).joined(separator: " | "))")
         }
         ring.kill(2)
         try poll(until: "it has caught up", within: .seconds(60)) {

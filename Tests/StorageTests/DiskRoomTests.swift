@@ -15,4 +15,21 @@ final class DiskRoomTests: XCTestCase {
         room.look(waiting: 0)
         XCTAssertFalse(room.isShort)
     }
+
+    func test_copy_thatNobodyLooksAt_stopsWhileAMergeStillFits() {
+        let chunk = 1 << 20
+        for total: UInt64 in [512 << 20, 8 << 30, 1 << 40] {
+            let room = DiskRoom(path: "/tmp")
+            var free = min(Int(total / 6), DiskRoom.reserveMax) - 1
+            room.note(free: free, of: total, waiting: 0)
+            XCTAssertTrue(room.isShort)
+            XCTAssertFalse(room.isNearlyFull)
+            while !room.isNearlyFull, free > 0 {
+                room.take(chunk)
+                // In the log, and in a table file.
+                free -= 2 * chunk
+            }
+            XCTAssertGreaterThan(free, DiskTuning(diskBytes: total).rocks.mergedBytesMax + 4 * chunk, "a disk of \(total) bytes")
+        }
+    }
 }

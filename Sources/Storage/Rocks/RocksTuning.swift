@@ -14,8 +14,8 @@ struct RocksTuning: Sendable {
     var unmergedFilesMax = 64
     /// Of one table file.
     var tableBytes = 64 << 20
-    /// Of what is merged at a time: it is on the disk twice until that is done, within half of what is kept free (`DiskRoom`).
-    var mergedBytesMax = DiskRoom.reserveMax / 2
+    /// How much is merged at a time. It is on the disk twice until the merge ends.
+    var mergedBytesMax: Int = DiskRoom.mergeBytes()
     /// When what deletes left behind is merged away.
     var tidying = Tidier.Patience()
     /// Whether flushes, merges and the write-back yield the processor to all other threads.
