@@ -37,8 +37,8 @@ def shrink(ring: Ring) -> None:
     until(lambda: shard_count(ring) == 1, 300, "the ring is one shard")
 
 
-def keep_reshaping(ring: Ring, say: Callable[[str], None]) -> None:
-    """Goes on until the ring's first node ends."""
+def keep_reshaping(ring: Ring, say: Callable[[str], None]) -> threading.Thread:
+    """The thread goes on until the ring's first node ends, or a step fails."""
     first = ring.nodes[0].process
 
     def cycle() -> None:
@@ -52,4 +52,6 @@ def keep_reshaping(ring: Ring, say: Callable[[str], None]) -> None:
             if first.poll() is None:
                 raise
 
-    threading.Thread(target=cycle, daemon=True).start()
+    thread = threading.Thread(target=cycle, daemon=True)
+    thread.start()
+    return thread
