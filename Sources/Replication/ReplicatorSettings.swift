@@ -52,6 +52,8 @@ package struct ReplicatorSettings: Sendable {
     package var sweepInterval = Duration.seconds(5)
     /// How long the targets must stay the same before shards are merged.
     package var mergeAfter: Duration = .seconds(60)
+    /// How long a shard of all slots waits before it splits, so that all nodes can shorten their clients' pipelines first.
+    package var splitNotice: Duration = .milliseconds(250)
     /// Tests and the simulator use rings with fewer slots.
     package var slotCount: Int = Slot.count
     package var pullTimeout = Duration.seconds(1)

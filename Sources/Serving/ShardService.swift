@@ -117,6 +117,11 @@ package final class ShardService {
                 && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).spansRing } == true
     }
 
+    /// True if the ring is one shard that is about to split.
+    package var isSplitDue: Bool {
+        isOneShard && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).needsSplit } == true
+    }
+
     /// A transaction that locks keys here now comes after every `Cut` up to this number.
     package var latestCut: UInt64 { backupCuts.latestCut }
 

@@ -344,7 +344,8 @@ package final class ClientConnection {
     /// the node is nearly full, all must be answered first.
     private var requestsMax: Int {
         guard bytesAhead <= clients.limits.requestBytesAhead, clients.requests?.isNearlyFull != true else { return 0 }
-        return max(1, min(clients.limits.outputBytesAhead / expectedAnswerBytes, clients.limits.pipelinedRequestsMax))
+        let countMax: Int = clients.isSplitDue ? clients.limits.requestsBeforeSplitMax : clients.limits.pipelinedRequestsMax
+        return max(1, min(clients.limits.outputBytesAhead / expectedAnswerBytes, countMax))
     }
     /// Answers that wait for earlier ones drain whatever the client does, so they have a lower limit than unread ones.
     private var isClogged: Bool {

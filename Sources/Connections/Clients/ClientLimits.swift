@@ -6,6 +6,8 @@ package struct ClientLimits {
     package var clientsMax = Limits.clientsMax
     /// A connection with this many open requests is paused until half are answered.
     var pipelinedRequestsMax = Limits.pipelinedRequestsMax
+    /// The same while a ring of one shard is about to split, since the requests that are open then are resent one at a time.
+    var requestsBeforeSplitMax: Int = 32
     /// The buffered input of all connections. Beyond it, the node closes the longest silent of the connections that buffer much.
     var inputBytesMax = Limits.clientsInputBytesMax
     /// The memory of all unread answers (`AnswerRoom`).

@@ -26,6 +26,8 @@ package final class Clients {
             for connection in connections { connection.conversation.followLayout() }
         }
     }
+    /// True if the ring is one shard that is about to split.
+    package var isSplitDue: Bool = false
     /// Nil before the node has started and after it has stopped.
     package unowned var ring: (any RingView)?
     /// The ring's time of day, or nil before the node has started.

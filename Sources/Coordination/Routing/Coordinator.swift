@@ -287,7 +287,8 @@ package final class Coordinator: LocalCoordinator {
             }
             finish(number, with: outcome, servedBy: node)
         case .redirect(let configuration):
-            guard request.target == node else { return }
+            // A request that is held after a split may wait for longer than shards remember ids, so it must not count as a retry.
+            guard request.target == node || serial.holds(number) else { return }
             // Nothing was done there. Unless the request went elsewhere too, the next attempt counts as the first.
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }

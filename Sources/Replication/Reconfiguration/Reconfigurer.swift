@@ -105,7 +105,7 @@ package final class Reconfigurer: ReplicationPart {
         // A renewal goes first, since a change of members can wait for a slow node indefinitely.
         let renewal: [Member]? = leadership.mustRenew || isEpochSpent(in: replica) && !has(.neverRenewEpochs) ? present : nil
         guard let next = renewal ?? planner(for: replica).successors(of: present, { standing(of: $0, in: replica, leadership) })
-        else { return replica.needsSplit ? planSplit(of: replica, leadership) : () }
+        else { return planSplit(of: replica, leadership) }
         // A shard must not lose a copy because this node has yet to hear of a member. New targets bring it here again.
         guard next.count >= present.count || present.allSatisfy({ next.contains($0) || replicator.areTargetsCurrent($0) }) else {
             return
@@ -127,11 +127,12 @@ package final class Reconfigurer: ReplicationPart {
 
     /// The parts move to their targets afterwards, as any shard does.
     private func planSplit(of replica: Replica, _ leadership: Leadership) {
+        guard replica.needsSplit else { return leadership.splitWantedSince = nil }
         watch(replica)
         let since: Instant = leadership.splitWantedSince ?? now
         leadership.splitWantedSince = since
         guard let present = replica.configuration?.members, now >= leadership.nextPlanAt, !replicator.isStopping,
-            closingCount < closingMax,
+            closingCount < closingMax, !replica.spansRing || now.since(since) >= settings.splitNotice,
             delegate?.delaysTransfer(of: replica) != true,
             mayReshape(replica, leadership, awaitsAll: now.since(since) < Self.splitPatience)
         else { return }

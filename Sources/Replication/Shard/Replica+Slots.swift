@@ -16,7 +16,7 @@ extension Replica {
     /// True for a wide shard that has only some of the slots.
     @inline(__always)
     package var isPartial: Bool { wide?.spansRing == false }
-    var needsSplit: Bool { wide?.needsSplit ?? false }
+    package var needsSplit: Bool { wide?.needsSplit ?? false }
     package var slots: SlotSet { wide?.slots ?? SlotSet([firstSlot]) }
     package var slotCount: Int { wide?.slots.count ?? 1 }
 

@@ -209,6 +209,7 @@ final class TorcNode {
         (store as? DiskStore)?.lend(bytes: max(clients.room.unreadBytes, memory.borrowedBytes))
         // Each member that comes takes some from the clients.
         clients.clientsMax = descriptors.clientsMax(nodes: linkCount)
+        clients.isSplitDue = ringNode.service.isSplitDue
         topology.onTick()
         sentinel?.port.onTick()
         for _ in 0..<ringNode.ticks.intervals { clients.load.onTick() }

@@ -299,6 +299,32 @@ final class ShapeTests: XCTestCase {
         #endif
     }
 
+    /// Shards forget ids after 10 s, and would then refuse a retry from the end of a long pipeline.
+    func test_request_thatWaitsItsTurnAfterASplit_doesNotCountAsARetry() throws {
+        var answers: [() -> Outcome?] = []
+        let follower = ring.followers[0]
+        let coordinator = try XCTUnwrap(follower.node).coordinator
+        onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
+            answers = (0..<20).flatMap { _ in ring.send(ring.commands("incr {db2}b", in: .zero), in: slots[1], to: follower) }
+        }
+        let last = try XCTUnwrap(coordinator.inFlight.numbers { $0.onEnd == nil }.last)
+        XCTAssertTrue(ring.nodes.run(until: { answers[2]() != nil }))
+        XCTAssertTrue(coordinator.serial.holds(last))
+        XCTAssertEqual(coordinator.inFlight[last]?.openSends, 0)
+        XCTAssertEqual(answers.map { DatabaseRing.text(of: ring.wait(for: $0)) }, (1...20).map { ":\($0)" })
+    }
+
+    func test_split_ofTheOnlyShard_isKnownToAllNodesBeforehand() {
+        let nodes = running.compactMap(\.node)
+        XCTAssertFalse(nodes.contains { $0.service.isSplitDue })
+        join()
+        XCTAssertTrue(ring.nodes.run(until: { nodes.allSatisfy(\.service.isSplitDue) }))
+        ring.nodes.run(for: .milliseconds(150))
+        XCTAssertTrue(nodes.allSatisfy(\.service.isSplitDue))
+        settle(at: 2)
+        XCTAssertFalse(nodes.contains { $0.service.isSplitDue })
+    }
+
     func test_split_letsATransactionOnTwoDatabasesRun_andRefusesACountOfOneShard() {
         var answers: [() -> Outcome?] = []
         var count = Procedure([RESPCommand([Array("dbsize".utf8)])], in: .zero, .two, isWrite: false)

@@ -99,6 +99,17 @@ final class ClientsTests: ClientsTestCase {
         XCTAssertEqual(try client.responses().map(\.id), (0..<count).map { Array("\($0)".utf8) })
     }
 
+    func test_pipelining_beforeASplit_keepsFewRequestsOpen() throws {
+        let client = try connect()
+        clients.isSplitDue = true
+        for id in 0..<1_000 { client.send(get("k", id: id)) }
+        run { client.hasSentAll && !self.sink.pending.isEmpty }
+        run(turns: 20)
+        XCTAssertEqual(sink.pending.count, ClientLimits().requestsBeforeSplitMax)
+        sink.onTurnEnd = { [unowned sink] in sink?.answerAll() }
+        run { client.lineCount == 1_000 }
+    }
+
     func test_pipelining_answeredAtOnce_allInOneGo() throws {
         let client = try connect()
         sink.answerAtOnce = { .found(entry($0.key)) }

@@ -177,6 +177,8 @@ package final class SimulatedNode {
         settings.evictAfter = world.settings.evictAfter
         settings.leaveTimeout = .seconds(30)
         settings.replication = world.settings.replication
+        // Safety must not depend on the notice.
+        settings.replication.splitNotice = .zero
         settings.serving = world.settings.serving
         settings.membership = world.settings.membership
         settings.watchesHealth = world.settings.watchesHealth
