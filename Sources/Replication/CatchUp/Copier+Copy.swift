@@ -171,6 +171,7 @@ extension Copier {
         // The tallies of a partial copy do not cover all of its records.
         let isCounted: Bool = replica.holding == .whole && !replica.isCorrupt || has(.skipSlotsOfPartialCopies)
         replica.pull?.former = replica.isWide && isCounted ? FormerTallies(of: replica) : nil
+        replicator.fullMember.onCopyBegins(of: replica)
         replica.resetTallies()
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1

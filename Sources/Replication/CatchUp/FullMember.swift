@@ -25,6 +25,8 @@ package final class FullMember: ReplicationPart {
     private static let shrinkFraction: UInt64 = 32
 
     private var excuses: [ShardID: Excuse] = [:]
+    /// The sizes that the copies had when their comparisons began. From then on a tally covers only what has been compared.
+    private var formerSizes: [ShardID: UInt64] = [:]
     private var lastSessionAt: Instant = .zero
 
     /// Whether this node stays out of the shard's stream.
@@ -38,6 +40,14 @@ package final class FullMember: ReplicationPart {
 
     func onSessionOpened() { lastSessionAt = now }
 
+    /// Call this before the shard's tallies are reset.
+    func onCopyBegins(of replica: Replica) { if replica.holding != .partial { formerSizes[replica.shard] = replica.bytes } }
+
+    /// About how much this node holds of the shard. A restart during a comparison leaves only the leader's size as a guess.
+    private func heldBytes(of replica: Replica, atLeader size: UInt64) -> UInt64 {
+        replica.holding == .partial ? max(replica.bytes, formerSizes[replica.shard] ?? size) : replica.bytes
+    }
+
     /// - Parameter sizes: all shards of that leader which can do without this node.
     func onExcuses(_ sizes: [ShardSize], from leader: Member) {
         guard !capacity.hasSpace(me), !has(.followWhileFull) else { return }
@@ -47,7 +57,7 @@ package final class FullMember: ReplicationPart {
         for size in sizes {
             let replica: Replica = replica(size.shard)
             guard replica.primary == leader, replica.isMember(me) else { continue }
-            var excuse: Excuse = excuses[size.shard] ?? Excuse(until: now, ceiling: replica.bytes)
+            var excuse: Excuse = excuses[size.shard] ?? Excuse(until: now, ceiling: heldBytes(of: replica, atLeader: size.bytes))
             excuse.until = now + Self.lifetime
             let limit: UInt64 = excuse.hasShrunk ? excuse.ceiling : excuse.ceiling - excuse.ceiling / Self.shrinkFraction
             excuse.hasShrunk = size.bytes < limit && !has(.ignoreShrunkShards)

@@ -15,10 +15,11 @@ final class FullMemberTests: XCTestCase {
         /// The first leader, then the others.
         private(set) var nodes: [Int] = []
 
-        init(seed: UInt64 = 1, defect: Defect? = nil) {
+        init(seed: UInt64 = 1, defect: Defect? = nil, comparesInManyChunks: Bool = false) {
             ring = SettledRing(
                 .small(seed: seed) {
                     ($0.watchesHealth, $0.replication.defect, $0.replication.appendBytesMax) = (true, defect, 1_024)
+                    if comparesInManyChunks { ($0.replication.backlogBytesMax, $0.replication.chunkBytesMax) = (4_096, 512) }
                 })
             world.run(for: .seconds(2))
             nodes = (0..<3).map { (leader + $0) % 3 }
@@ -145,6 +146,23 @@ final class FullMemberTests: XCTestCase {
         scene.set(5..<220)
         XCTAssertLessThan(scene.keys(at: full) ?? 0, 60, "it stops again near its former size")
         return (peak, last)
+    }
+
+    /// A comparison counts only the keys that it has passed, so the copy's tally does not say how much the member holds.
+    func test_deletes_reachAMember_thatFilledUpWhileItCompared() {
+        let scene = Scene(comparesInManyChunks: true)
+        let full = scene.nodes[1]
+        let holding = { scene.ring[full].process?.replicator.replica(scene.slot).holding }
+        scene.set(0..<200)
+        scene.fill(full, seconds: 5)
+        scene.set(200..<240)
+        for _ in 0..<10_000 where holding() != .partial { scene.world.run(for: .milliseconds(1)) }
+        scene.fill(full)
+        XCTAssertEqual(holding(), .partial)
+        XCTAssertLessThan(scene.keys(at: full) ?? 0, 100)
+        scene.write(.delete, 100..<240)
+        XCTAssertTrue(scene.world.run(upTo: .seconds(10)) { holding() == .whole && scene.keys(at: full) == 100 })
+        XCTAssertNil(scene.world.failure)
     }
 
     func test_deletes_reachAFullMember_withoutTheDataThatCameBetween() {
