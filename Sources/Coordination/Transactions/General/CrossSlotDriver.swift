@@ -20,7 +20,9 @@ final class CrossSlotDriver {
     /// A failover may use up the whole deadline, and then costs an attempt too.
     private static let attemptsMin: UInt32 = 3
     /// While nodes join or leave, some shard changes its epoch all the time, and that ends any attempt which holds them all.
-    private static let timeoutsForAllShards: Int = 4
+    private static let timeoutsForAllShards: Int = 8
+    /// Keys in this many slots are in nearly all shards, and one attempt on them may take most of a timeout.
+    private static let slotsOfAllShards: Int = 1_024
 
     /// Empty once the clients are answered.
     private var requests: [CrossSlotRequest]
@@ -134,6 +136,7 @@ final class CrossSlotDriver {
     private func fetch(_ misses: Misses) {
         let steps: StepSender = StepSender(coordinator)
         work.noteRound()
+        if misses.slots.count >= Self.slotsOfAllShards { needsAllShards = true }
         for survey in misses.surveys.reversed() {
             var fetch: SlotFetch = SlotFetch(for: id)
             fetch.walk = survey.walk
