@@ -4,7 +4,8 @@ FROM debian:bookworm-slim AS base
 # The Helm chart asks the Kubernetes API with curl.
 RUN apt-get update && \
     apt-get install -y --no-install-recommends \
-        libuv1 libssl3 librocksdb7.8 libxxhash0 libsimdjson14 libedit2 libzstd1 liblzf1 zlib1g curl && \
+        libuv1 libssl3 librocksdb7.8 libxxhash0 libsimdjson14 libedit2 libzstd1 liblzf1 zlib1g libexpat1 libcurl4 \
+        ca-certificates curl && \
     rm -rf /var/lib/apt/lists/* && \
     useradd --uid 8081 --home-dir /data --no-create-home --shell /usr/sbin/nologin torc && \
     install -d -o torc -g torc /data

@@ -94,6 +94,8 @@ let package = Package(
         system("CTorcEdit", "libedit-dev"),
         system("CTorcZstd", "libzstd-dev"),
         system("CTorcZlib", "zlib1g-dev"),
+        system("CTorcCurl", "libcurl4-openssl-dev"),
+        system("CTorcExpat", "libexpat1-dev"),
         system("CTorcLZF", "liblzf-dev"),
         face("CTorcSimdJSON", linker: [.linkedLibrary("simdjson")]),
         .systemLibrary(name: "CTorcProcessor", path: "Sources/System/CProcessor"),
@@ -140,6 +142,7 @@ let package = Package(
             on: ["TorcStore", "TorcModel", "TorcBase", "CTorcAIO", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcCrypto", on: ["CTorcOpenSSL"]),
         layer("TorcUV", on: ["TorcCrypto", "CTorcUV"]),
+        layer("TorcS3", on: ["TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         // What programs import that were written against the first release.
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
@@ -180,6 +183,7 @@ let package = Package(
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
                 "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
+                "TorcS3",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
@@ -221,6 +225,7 @@ let package = Package(
         tests("SimulatorTests", of: ["TorcTestShards", "TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("StorageTests", of: ["TorcTestShards", "TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
         tests("CryptoTests", of: ["TorcCrypto"]),
+        tests("S3Tests", of: ["TorcS3"]),
         tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
         tests(
             "ServerTests",

@@ -1,0 +1,56 @@
+import XCTest
+
+@testable import TorcS3
+
+final class S3SettingsTests: XCTestCase {
+    private let login = ["AWS_ACCESS_KEY_ID": "the-key-id", "AWS_SECRET_ACCESS_KEY": "the-secret"]
+
+    private func settings(_ variables: [String: String]) throws -> S3Settings { try S3Settings { variables[$0] } }
+
+    func test_files_giveWhatTheVariablesLeaveOut_forTheChosenProfile() throws {
+        let home = NSTemporaryDirectory() + "/torc-s3-\(UUID())"
+        try FileManager.default.createDirectory(atPath: home + "/.aws", withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: home) }
+        try
+            "[default]\naws_access_key_id=a\naws_secret_access_key=b\n\n[vault]\r\n# a note\naws_access_key_id = c\r\naws_secret_access_key = d==\naws_session_token = e\n"
+            .write(toFile: home + "/.aws/credentials", atomically: false, encoding: .utf8)
+        try
+            "[default]\nregion = eu-west-1\n[profile vault]\nendpoint_url = http://store:9000/\ndynamodb =\n  endpoint_url = http://other\n[profile own]\nservices = mine\n[services mine]\ns3 =\n  endpoint_url = http://mine\n"
+            .write(toFile: home + "/.aws/config", atomically: false, encoding: .utf8)
+        let usual = try settings(["HOME": home])
+        XCTAssertEqual([usual.accessKey, usual.secretKey, usual.sessionToken, usual.region], ["a", "b", nil, "eu-west-1"])
+        let vault = try settings(["HOME": home, "AWS_PROFILE": "vault"])
+        XCTAssertEqual([vault.accessKey, vault.secretKey, vault.sessionToken], ["c", "d==", "e"])
+        XCTAssertEqual(vault.url(of: "data"), "http://store:9000/data")
+        XCTAssertEqual(
+            try settings(login.merging(["HOME": home, "AWS_PROFILE": "own"]) { $1 }).url(of: "data"), "http://mine/data")
+        let mixed = try settings(login.merging(["HOME": home, "AWS_PROFILE": "vault"]) { $1 })
+        XCTAssertEqual([mixed.accessKey, mixed.sessionToken], ["the-key-id", nil])
+    }
+
+    func test_url_forAWS_hasTheBucketInTheHostUnlessItHasDots() throws {
+        let aws = try settings(login.merging(["AWS_REGION": "eu-west-1"]) { $1 })
+        XCTAssertEqual(aws.url(of: "my-data"), "https://my-data.s3.eu-west-1.amazonaws.com")
+        XCTAssertEqual(aws.url(of: "my.data"), "https://s3.eu-west-1.amazonaws.com/my.data")
+    }
+
+    func test_badValues_areRefusedWithoutBeingQuoted() {
+        for bad in [
+            ["AWS_SESSION_TOKEN": "hidden\r\nx: y"], ["AWS_ENDPOINT_URL": "https://user:hidden@store"],
+            ["AWS_ENDPOINT_URL": "hidden"],
+            ["AWS_REGION": "hidden.example/"], ["AWS_SECRET_ACCESS_KEY": ""], ["AWS_CONFIG_FILE": "/missing"],
+            ["AWS_PROFILE": "hidden"],
+        ] {
+            XCTAssertThrowsError(try settings(login.merging(bad) { $1 }), "\(bad)") { XCTAssertFalse("\($0)".contains("hidden")) }
+        }
+        for text in ["s3://", "s3://ab/x", "s3://user:hidden@bucket/x", "s3://bucket/" + String(repeating: "k", count: 1_025)] {
+            XCTAssertThrowsError(try S3Location(text)) { XCTAssertFalse("\($0)".contains("hidden")) }
+        }
+    }
+
+    func test_target_isInCanonicalForm() throws {
+        var request = S3Request("GET", try S3Location("s3://bucket/a b/ü+~.x"))
+        request.query = ["uploads": "", "prefix": "a/b=", "continuation-token": "x+y"]
+        XCTAssertEqual(request.target, "/a%20b/%C3%BC%2B~.x?continuation-token=x%2By&prefix=a%2Fb%3D&uploads=")
+    }
+}
