@@ -10,6 +10,8 @@ struct CLIError: Error, Equatable {
     var isPassing = false
     /// The user lacks a permission, or the ring's release lacks the feature.
     var isDenied: Bool = false
+    /// A backup needs another key, or none.
+    var isAboutKey: Bool = false
 
     static func unreachable(_ message: String) -> CLIError {
         CLIError(message: message, code: .unavailable, isPassing: true)

@@ -18,6 +18,7 @@ enum Command: Equatable {
     case secret(SecretQuestion)
     case backup(BackupQuestion)
     case restore(BackupQuestion)
+    case verify(VerifyCommand)
     case `import`(ImportOptions)
     case export(ExportOptions)
     case setUp(InitOptions)
@@ -29,7 +30,7 @@ enum Command: Equatable {
         [
             "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST",
             "STATUS",
-            "WATCH", "BACKUP",
+            "WATCH", "BACKUP", "VERIFY",
             "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "DOCTOR", "SUPPORT", "RESTART", "HELP", "EXIT", "QUIT",
         ] + AdminOperation.names.sorted()
 
@@ -76,6 +77,7 @@ enum Command: Equatable {
         DOCTOR                       checks network, clocks, disks, memory, limits, versions, copies, certificates and backups
         DOCTOR -details              … with the figures of each node
         DOCTOR -backups folder       … with the backups there instead of /var/backups/torc; none: without that check
+        DOCTOR -key-file file        … with the key of encrypted backups
         SUPPORT file                 writes the state and recent logs of all nodes, without keys, values or secrets
         DATABASES                    each database's keys, bytes, limit, hit rate and leader; each node's memory, disk and errors
         WATCH                        follows joins, departures and repairs until they finish
@@ -115,7 +117,14 @@ enum Command: Equatable {
         BACKUP file -since older     … only what changed since that backup
         BACKUP file -rate 20MB       … no faster than that in a second
         BACKUP folder -keep 7        … to a file there that is named by its time, and removes all but the latest seven
+        BACKUP s3://bucket/name      … to S3; any backup or folder may be there
+        BACKUP file -key-file f      … encrypted with a key that SECRET NEW has made; or TORC_BACKUP_KEY_FILE
+        VERIFY file [newer …]        reads a backup completely, and says what it holds; also with -key-file
+        VERIFY folder                … each backup that -keep has written there
         RESTORE file [newer …]       writes them to an empty ring of any size; -: from standard input; also with -rate
+        RESTORE file -merge          … to a ring that has keys, and keeps its others
+        RESTORE file -flush          … after deleting the ring's keys, or those of -database and -prefix
+        RESTORE file -key-file f     … from an encrypted backup
         RESTORE file -prefix text    … only the keys with this prefix, to a ring that may have others
         RESTORE file -no-users       … without the users; also -no-settings, and -no-keys for a ring that has its keys
         RESTORE file -replace-users  … and overwrites users that the ring already has
@@ -182,6 +191,7 @@ extension Command {
         case "RESTART": self = try RestartCommand.read(rest).map(Command.restart) ?? .help(about: "RESTART")
         case "BACKUP": self = try BackupQuestion.backup(rest).map(Command.backup) ?? .help(about: "BACKUP")
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
+        case "VERIFY": self = try VerifyCommand.read(rest).map(Command.verify) ?? .help(about: "VERIFY")
         case "IMPORT": self = try ImportOptions.read(rest).map(Command.import) ?? .help(about: "IMPORT")
         case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
         case "INIT": self = try InitOptions.read(rest).map(Command.setUp) ?? .help(about: "INIT")

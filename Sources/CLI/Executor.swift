@@ -51,6 +51,7 @@ struct Executor {
         case .backup(let question): return try transfer { place throws(CLIError) in try BackupCommand.run(question, place) }
         case .restore(let question):
             return try transfer { place throws(CLIError) in try RestoreCommand(question, place, only: database).run() }
+        case .verify(let command): return try command.run(printsJSON: printsJSON, printer)
         case .setUp(let options): return InitCommand(options: options, printsJSON: printsJSON, printer: printer).run()
         case .import(let options): return try run(options)
         case .export(let options):

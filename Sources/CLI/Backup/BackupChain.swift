@@ -14,17 +14,22 @@ struct BackupChain {
 
     /// The oldest first.
     private let links: [Link]
+    private let store: BackupStore
+    /// Of the latest file.
+    let name: String
+    let head: BackupHead
 
     /// Reads all of each file.
-    init(_ paths: [String]) throws(CLIError) {
+    init(_ paths: [String], in store: BackupStore = BackupStore()) throws(CLIError) {
         var links: [Link] = []
         for path in paths {
-            let file = try BackupFile.read(path, twice: true)
-            var reader = try Self.open(file)
-            let check = try BackupCheck.run(&reader, name: file.name, notesChanges: true)
+            let file = try store.keep(path)
+            try file.rewind()
+            let (reader, check): (BackupReader, BackupCheck) = try store.check(file, notesChanges: true)
             links.append(Link(file: file, head: reader.head, configuration: reader.configuration, check: check))
         }
-        self.links = links
+        guard let latest = links.last else { throw .refused("no backup is named") }
+        (self.links, self.store, name, head) = (links, store, latest.file.name, latest.head)
         try checkOrder()
         // What each leaves out is known to be there before anything is written.
         if links.count > 1 {
@@ -44,9 +49,9 @@ struct BackupChain {
 
     var hasPages: Bool { links.contains(where: \.check.hasPages) }
 
-    private static func open(_ file: BackupFile) throws(CLIError) -> BackupReader {
+    private func open(_ file: BackupFile) throws(CLIError) -> BackupReader {
         try file.rewind()
-        return try BackupReader(file.name) { count throws(CLIError) in try file.read(count) }
+        return try store.reader(of: file)
     }
 
     private func checkOrder() throws(CLIError) {
@@ -81,7 +86,7 @@ struct BackupChain {
     ) throws(CLIError) {
         let total = Double(max(links.reduce(0) { $0 + $1.check.bytes }, 1))
         var readers: [SlotwiseReader] = []
-        for link in links { readers.append(SlotwiseReader(try Self.open(link.file), link.check)) }
+        for link in links { readers.append(SlotwiseReader(try open(link.file), link.check)) }
         for slot in Slot.all {
             var rest = Rest.all
             var missing = 0

@@ -5,44 +5,57 @@ import TorcModel
 struct BackupCommand {
     private let question: BackupQuestion
     private let place: RingPlace
+    private let store: BackupStore
     private let older: OlderBackup?
 
-    init(_ question: BackupQuestion, _ place: RingPlace) throws(CLIError) {
+    private init(_ question: BackupQuestion, _ place: RingPlace, _ store: BackupStore) throws(CLIError) {
+        self.store = store
         self.question = question
         self.place = place
         if question.since.isEmpty {
             older = nil
         } else {
-            guard !BackupFile.isSame(question.since, question.files[0]) else {
+            let isSameObject: Bool = question.since == question.files[0] && question.since != "-"
+            guard !isSameObject, !BackupFile.isSame(question.since, question.files[0]) else {
                 throw .refused("\(question.since) is needed to restore what changed since: name another file")
             }
-            older = try OlderBackup(question.since, ring: place.id)
+            older = try OlderBackup(question.since, in: store, ring: place.id)
         }
     }
 
     static func run(_ question: BackupQuestion, _ place: RingPlace) throws(CLIError) -> TransferReport {
-        guard let count = question.keptCount else { return try BackupCommand(question, place).run() }
-        let folder: BackupFolder = try BackupFolder(question.files[0])
+        let store: BackupStore = try BackupStore(keyFile: question.keyFile)
+        guard let count = question.keptCount else { return try BackupCommand(question, place, store).run() }
+        let folder: BackupFolder = try BackupFolder(question.files[0], in: store)
         var question: BackupQuestion = question
         question.files = [folder.newFile]
-        let report: TransferReport = try BackupCommand(question, place).run()
-        try folder.removeAll(butLatest: count)
+        let report: TransferReport = try BackupCommand(question, place, store).run()
+        do throws(CLIError) {
+            for path in try folder.removeAll(butLatest: count) {
+                RingConfiguration.warn(
+                    "\(path) is kept, since all newer backups are much smaller: delete it if its data is not needed"
+                )
+            }
+        } catch {
+            throw CLIError(
+                message: "the backup is in \(folder.newFile), but older ones remain: \(error.message)", code: error.code)
+        }
         return report
     }
 
     private func run() throws(CLIError) -> TransferReport {
-        let file = try BackupFile.create(question.files[0])
+        let file: any ByteSink = try store.create(question.files[0])
         do throws(CLIError) {
             let configuration: RingConfiguration = try RingConfiguration.fetch(question, from: place)
-            if !configuration.users.isEmpty { file.hideFromOthers() }
+            if !configuration.users.isEmpty { (file as? BackupFile)?.hideFromOthers() }
             let writer = try write(configuration, to: file)
             try file.finish()
-            let (entries, bytes) = (writer.keys, writer.sum.bytes)
+            let (entries, bytes, size): (UInt64, UInt64, UInt64) = (writer.keys, writer.sum.bytes, store.size(for: writer.bytes))
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(
                 text:
-                    "\(entries) keys\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(writer.bytes)))",
-                entries: entries, bytes: bytes, fileBytes: writer.bytes, isOnOutput: question.files[0] == "-",
+                    "\(entries) keys\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(size)))",
+                entries: entries, bytes: bytes, fileBytes: size, isOnOutput: question.files[0] == "-",
                 configurationCounts: (
                     configuration.settings.count { $0.name != Parameter.replicas.text }, configuration.users.count
                 ))
@@ -52,7 +65,7 @@ struct BackupCommand {
         }
     }
 
-    private func write(_ configuration: RingConfiguration, to file: BackupFile) throws(CLIError) -> BackupWriter {
+    private func write(_ configuration: RingConfiguration, to file: any ByteSink) throws(CLIError) -> BackupWriter {
         let head = BackupHead(ring: place.id, time: Self.now, slots: UInt32(Slot.count), older: older?.link)
         var writer = try BackupWriter(head, configuration: configuration) { bytes throws(CLIError) in try file.write(bytes) }
         let reader: CutReader = CutReader(of: place, since: older?.versions, bytesPerSecond: question.bytesPerSecond) {

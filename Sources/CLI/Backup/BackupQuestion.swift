@@ -16,6 +16,12 @@ struct BackupQuestion: Equatable {
     var skipsSettings: Bool = false
     var skipsKeys: Bool = false
     var replacesUsers: Bool = false
+    /// Empty: that of `BackupKeys.variable`, if any.
+    var keyFile: String = ""
+    /// A restore keeps the ring's other keys.
+    var merges: Bool = false
+    /// A restore first deletes the ring's keys.
+    var flushes: Bool = false
 
     /// Of a backup, unless it is told otherwise: it leaves the ring to its clients.
     static let backupBytesPerSecond = 30_000_000
@@ -28,7 +34,7 @@ struct BackupQuestion: Equatable {
             "keep", "N", \.keptCount, .integer(in: 1...100_000), "FILE is a folder that keeps the latest N")
         let found = try read(
             words, "BACKUP", "writes the keys, users and settings of a running ring to a file", "FILE",
-            [since, keep, rate] + omissions, question)
+            [since, keep, rate] + common, question)
         guard let found else { return nil }
         guard found.files.count == 1 else { throw UsageError("BACKUP takes one file, or -; HELP BACKUP") }
         guard found.keptCount == nil || found.since.isEmpty else {
@@ -43,17 +49,23 @@ struct BackupQuestion: Equatable {
         let flags: [Flag<BackupQuestion>] = [
             rate, prefix, .toggle("no-keys", \.skipsKeys, "only users and settings; the ring may have keys"),
             .toggle("replace-users", \.replacesUsers, "overwrites users that the ring already has"),
+            .toggle("merge", \.merges, "overwrites the backup's keys, and keeps the ring's others"),
+            .toggle("flush", \.flushes, "first deletes the ring's keys, or those of -database and -prefix"),
         ]
         let found = try read(
-            words, "RESTORE", "writes a backup to a ring", "FILE [NEWER…]", flags + omissions, BackupQuestion())
+            words, "RESTORE", "writes a backup to a ring", "FILE [NEWER…]", flags + common, BackupQuestion())
         guard found?.files.count(where: { $0 == "-" }) ?? 0 < 2 else { throw UsageError("RESTORE takes - once") }
+        if let found, [found.merges, found.flushes, found.skipsKeys].count(where: \.self) > 1 {
+            throw UsageError("RESTORE takes only one of -merge, -flush and -no-keys")
+        }
         return found
     }
 
-    private static var omissions: [Flag<BackupQuestion>] {
+    private static var common: [Flag<BackupQuestion>] {
         [
             .toggle("no-users", \.skipsUsers, "leaves out the users"),
             .toggle("no-settings", \.skipsSettings, "leaves out the ring's settings"),
+            .value("key-file", "FILE", \.keyFile, .text, "has the key for encrypted backups"),
         ]
     }
 

@@ -28,6 +28,16 @@ final class KeyWriter: PageSink {
         try ring.settings().hasSingleDatabaseZero ? .single : .sharded
     }
 
+    /// Writes no entry, which needs the same permissions as writing any.
+    func checkPermission() throws(CLIError) {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(EntryRun())
+        try ring.retrying { line throws(CLIError) in
+            try line.ask("POST", HTTPNodeRequest.entriesPath, writer.bytes)
+            _ = try line.readAnswer()
+        }
+    }
+
     /// Some key that the database has, as it is shown to people; nil: it has none.
     func anyKey(in database: Database) throws(CLIError) -> String? {
         var page = "limit=1"
@@ -46,10 +56,14 @@ final class KeyWriter: PageSink {
         }
     }
 
-    func add(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
-        guard slot.mayHold(item.key) else {
+    static func checkKind(of item: KeyedEntry, in slot: Slot) throws(CLIError) {
+        guard item.pagesID(in: slot) != nil || slot.mayHold(item.key) else {
             throw .refused("slot \(slot) has an entry of a kind that this torc does not know: take a newer one")
         }
+    }
+
+    func add(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
+        try Self.checkKind(of: item, in: slot)
         try append(item, in: Space(of: item.key, in: slot) == nil ? nil : slot, isPart: false)
     }
 

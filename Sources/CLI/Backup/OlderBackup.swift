@@ -9,16 +9,15 @@ struct OlderBackup {
 
     /// Reads it to its end: on one that is torn or damaged nothing can rest.
     /// - Parameter ring: whose backup is to go on from it.
-    init(_ path: String, ring: String) throws(CLIError) {
-        let file = try BackupFile.read(path, twice: false)
-        var reader = try BackupReader(file.name) { count throws(CLIError) in try file.read(count) }
+    init(_ path: String, in store: BackupStore = BackupStore(), ring: String) throws(CLIError) {
+        let source: any ByteSource = try store.open(path)
+        let (reader, check): (BackupReader, BackupCheck) = try store.check(source)
         guard reader.head.ring == ring else {
             throw .refused(
-                "\(file.name) is of ring \(reader.head.ring), this one is \(ring): what changed since is not known; make a whole backup"
+                "\(source.name) is of ring \(reader.head.ring), this one is \(ring): what changed since is not known; make a whole backup"
             )
         }
-        let check = try BackupCheck.run(&reader, name: file.name)
-        name = file.name
+        name = source.name
         link = BackupLink(digest: check.digest, time: reader.head.time)
         versions = check.versions
     }

@@ -18,6 +18,11 @@ struct PageCensus {
         }
     }
 
+    /// The database of the wanted collection that has these pages; nil if there is none.
+    func database(of id: CollectionID, in slot: Slot) -> Database? {
+        heads[slot]?[id].flatMap { name in name == nil ? Database(in: slot) : .zero }
+    }
+
     func counts(in slot: Slot) -> [CollectionID: Int] {
         Dictionary(uniqueKeysWithValues: (heads[slot] ?? [:]).keys.map { ($0, pages[slot]?[$0] ?? 0) })
     }

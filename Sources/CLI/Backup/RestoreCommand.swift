@@ -23,13 +23,33 @@ struct RestoreCommand {
         let chain: BackupChain
         let census: PageCensus
         do throws(CLIError) {
-            chain = try BackupChain(question.files)
+            chain = try BackupChain(question.files, in: BackupStore(keyFile: question.keyFile))
             census = question.skipsKeys ? PageCensus() : try countPages(of: chain)
         } catch {
             throw CLIError(message: "\(error.message); nothing was restored", code: error.code)
         }
-        if prefix.isEmpty, !question.skipsKeys { try checkIsEmpty(KeyWriter(place.connect())) }
+        if needsEmptyRing { try checkIsEmpty(KeyWriter(place.connect())) }
         return isPartial ? try restoreKeys(chain, census) : try restoreAll(chain, census)
+    }
+
+    private var needsEmptyRing: Bool { prefix.isEmpty && !question.skipsKeys && !question.merges && !question.flushes }
+
+    /// Refuses what can be foreseen, since the ring's keys are deleted next.
+    private func checkBeforeFlush(_ chain: BackupChain, _ census: PageCensus, _ ring: KeyWriter) throws(CLIError) {
+        try ring.checkPermission()
+        var sizes: [Int: UInt64] = [:]
+        try chain.forEachEntry { item, slot throws(CLIError) in
+            try KeyWriter.checkKind(of: item, in: slot)
+            let owner: Database? =
+                item.pagesID(in: slot).map { census.database(of: $0, in: slot) }
+                ?? (isWanted(item, in: slot) ? Database(of: item.key, in: slot) : nil)
+            if let owner { sizes[Int(owner.number), default: 0] += UInt64(item.key.count + item.entry.value.count) }
+        } progress: { _ in
+        }
+        guard !sizes.isEmpty else { throw .refused("\(chain.name) has no key to restore: check the file, -database and -prefix") }
+        if let limit = try place.connect().settings().limitsExceeded(by: sizes.map { ($0, $1) }).first {
+            throw .refused(limit.text)
+        }
     }
 
     private func restoreAll(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
@@ -56,12 +76,20 @@ struct RestoreCommand {
     private func restoreKeys(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
         let ring: KeyWriter = KeyWriter(place.connect())
         let layout: DatabaseLayout = try ring.layout()
+        if question.flushes {
+            do throws(CLIError) { try checkBeforeFlush(chain, census, ring) } catch {
+                throw CLIError(message: "\(error.message); nothing was deleted or restored", code: error.code)
+            }
+            try KeyRemover.removeKeys(of: database, withPrefix: prefix, from: place)
+        }
         do throws(CLIError) {
             return try write(chain, census, to: ring, layout)
         } catch {
-            let emptying = database.map { "empty database \($0.number) with FLUSHDB" } ?? "empty it with FLUSHALL"
-            let advice = prefix.isEmpty ? "\(emptying) and restore again" : "restore again"
-            throw CLIError(message: "\(error.message); the ring may have a part of the keys: \(advice)", code: error.code)
+            let state: String =
+                question.flushes
+                ? "the former keys are deleted, and some may be restored" : "the ring may have a part of the keys"
+            let advice: String = needsEmptyRing ? "restore again with -flush" : "restore again"
+            throw CLIError(message: "\(error.message); \(state): \(advice)", code: error.code)
         }
     }
 
@@ -71,7 +99,7 @@ struct RestoreCommand {
             let example = database == .zero ? key : "\(key) in database \(database.number)"
             throw CLIError(
                 message:
-                    "the ring has keys already, such as \(example): restore into an empty one, or only some keys, with -prefix",
+                    "the ring has keys already, such as \(example): -flush deletes them, -merge keeps them, and -prefix restores only some",
                 code: .keyNotFound)
         }
     }

@@ -15,7 +15,7 @@ struct DoctorReport {
         findings += copies + versions + unchecked(besides: Set(findings.map(\.node))) + overcommittedMachines(checkups)
     }
 
-    init(asking ring: RingInspector, backupFolder: String?) throws(CLIError) {
+    init(asking ring: RingInspector, backups: (folder: String, store: BackupStore)?) throws(CLIError) {
         let status: TorcStatus = try ring.status()
         var checkups: [JSONValue] = []
         do { checkups = try ring.ask(.inspect(id: nil)).elements } catch {
@@ -23,7 +23,8 @@ struct DoctorReport {
             guard error.code == .refused, error.denial == nil else { throw CLIError(error) }
         }
         self.init(status, checkups: checkups)
-        if let backupFolder { findings.append(BackupAge.check(backupFolder, ring: status.ring.first { $0.name == "id" }?.value)) }
+        guard let (folder, store) = backups else { return }
+        findings.append(BackupAge.check(folder, in: store, ring: status.ring.first { $0.name == "id" }?.value))
     }
 
     // MARK: Checks

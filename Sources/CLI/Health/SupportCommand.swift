@@ -20,7 +20,7 @@ struct SupportCommand: Equatable {
     }
 
     func run(_ ring: RingInspector, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
-        let report: DoctorReport = try DoctorReport(asking: ring, backupFolder: nil)
+        let report: DoctorReport = try DoctorReport(asking: ring, backups: nil)
         var sections: [(title: String, text: String)] = ringSections(report, ring)
         var missing: [String] = []
         for node in report.status.nodes {

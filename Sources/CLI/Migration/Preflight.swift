@@ -37,19 +37,7 @@ struct Preflight {
 
     /// The memory limits that the imported keys alone exceed.
     func exceededLimits(of settings: TorcSettings) -> [(text: String, evicts: Bool)] {
-        var needs: [String: (limit: UInt64, bytes: UInt64, evicts: Bool)] = [:]
-        for (source, target) in targets {
-            let own: TorcDatabaseSettings? = settings.databases[target]
-            let name: String = own?.maxmemory == nil ? "maxmemory" : "db\(target).maxmemory"
-            needs[name, default: (own?.maxmemory ?? settings.maxmemory, 0, false)].bytes += survey.liveBytes[source] ?? 0
-            let policy: String = (own?.evictionPolicy ?? settings.evictionPolicy).rawValue
-            if policy.hasPrefix("allkeys") { needs[name]?.evicts = true }
-        }
-        return needs.filter { $1.limit > 0 && $1.bytes > $1.limit }.map { name, need in
-            let sizes: String =
-                "the keys need about \(Amount.bytes(need.bytes)), but the ring's \(name) is \(Amount.bytes(need.limit))"
-            return ("\(sizes): raise it with torc RING \(name)=SIZE", need.evicts)
-        }
+        settings.limitsExceeded(by: targets.map { source, target in (target, survey.liveBytes[source] ?? 0) })
     }
 
     /// Checks that all slots of the databases answer, and that the ring's user may run each command of an import with `-flush`.

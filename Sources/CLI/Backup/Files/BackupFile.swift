@@ -3,7 +3,7 @@ import TorcBase
 import TorcCrypto
 
 /// The bytes of a backup, in a file or a pipe.
-final class BackupFile {
+final class BackupFile: ByteSource, ByteSink {
     /// What people call it.
     let name: String
     let descriptor: Int32
@@ -70,22 +70,17 @@ final class BackupFile {
 
     // MARK: Reading
 
-    /// - Parameters:
-    ///   - path: `-`: standard input.
-    ///   - twice: or more often: what cannot be read again is kept.
-    static func read(_ path: String, twice: Bool) throws(CLIError) -> BackupFile {
-        guard path != "-" else { return twice ? try keptInput() : BackupFile("standard input", STDIN_FILENO) }
+    /// - Parameter path: `-`: standard input.
+    static func read(_ path: String) throws(CLIError) -> BackupFile {
+        guard path != "-" else { return BackupFile("standard input", STDIN_FILENO) }
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw failure("cannot read \(path)") }
         return BackupFile(path, descriptor)
     }
 
-    /// What comes in, in a file that nobody else sees.
-    private static func keptInput() throws(CLIError) -> BackupFile {
-        let copy: BackupFile = try temporary(named: "standard input")
-        let input = BackupFile("standard input", STDIN_FILENO)
-        while case let bytes = try input.read(1 << 20), !bytes.isEmpty { try copy.write(bytes) }
-        return copy
+    var size: UInt64? {
+        var status: stat = stat()
+        return fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? UInt64(status.st_size) : nil
     }
 
     /// An empty file without a name, in `TMPDIR` or else on a disk: `/tmp` is often in memory.

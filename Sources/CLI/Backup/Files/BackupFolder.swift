@@ -1,36 +1,85 @@
 import Glibc
-import TorcBase
+import TorcModel
 
-/// BACKUP FOLDER -keep N: whole backups named by their time, of which the latest N are kept.
+/// BACKUP FOLDER -keep N: full backups named by their time, of which the latest N are kept.
 ///
-/// Invariant: only files with such a name are removed, only after a new backup is on the disk, and never that one.
-struct BackupFolder {
+/// Invariants:
+/// - Only files with such a name are removed, only after a new backup is stored, and never that one.
+/// - A backup that holds over ten times as much as every newer one that stays is not removed. After a mistaken FLUSHALL it is the
+///   only one with the data.
+final class BackupFolder {
     private static let pattern: String = "torc-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z.backup"
+    private static let lossFactor: UInt64 = 10
+    /// In smaller files the list of slots may outweigh the keys, so those are compared by their content.
+    private static let tellingBytesMin: UInt64 = 1 << 20
 
     private let path: String
+    private let store: BackupStore
     private let newName: String
+    /// The results of `contentBytes`, by name.
+    private var contents: [String: UInt64?] = [:]
 
-    var newFile: String { "\(path)/\(newName)" }
+    var newFile: String { BackupStore.path(of: newName, in: path) }
 
-    init(_ path: String) throws(CLIError) {
-        var (now, parts): (time_t, tm) = (time(nil), tm())
+    init(_ path: String, in store: BackupStore) throws(CLIError) {
+        var (now, parts): (time_t, tm) = (Glibc.time(nil), tm())
         var text: [CChar] = Array(repeating: 0, count: 64)
         gmtime_r(&now, &parts)
         let count: Int = strftime(&text, text.count, "torc-%Y%m%dT%H%M%SZ.backup", &parts)
-        (self.path, newName) = (path, String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self))
-        _ = try olderNames()
-    }
-
-    func removeAll(butLatest count: Int) throws(CLIError) {
-        for name in try olderNames().sorted().dropLast(count - 1) where unlink("\(path)/\(name)") != 0 && errno != ENOENT {
-            throw BackupFile.failure("the backup is in \(newFile), but \(name) cannot be removed")
+        (self.path, self.store) = (path, store)
+        newName = String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
+        do throws(CLIError) { _ = try store.list(path) } catch {
+            throw CLIError(message: "-keep needs a folder; \(error.message)", code: error.code)
         }
     }
 
-    private func olderNames() throws(CLIError) -> [String] {
-        guard let names = BlockingFile.names(in: path) else {
-            throw BackupFile.failure("-keep needs a folder; cannot read \(path)")
+    /// The backups that `-keep` has written there, oldest first.
+    static func backups(in path: String, of store: BackupStore) throws(CLIError) -> [BackupStore.Item] {
+        try store.list(path).filter { fnmatch(pattern, $0.name, 0) == 0 }
+    }
+
+    /// The time in a name that `-keep` has given; nil for any other name.
+    static func time(inName name: String) -> Timestamp? {
+        guard fnmatch(pattern, name, 0) == 0 else { return nil }
+        let digits: [Character] = Array(name.filter(\.isNumber))
+        func number(at start: Int, count: Int = 2) -> Int32 { Int32(String(digits[start..<start + count])) ?? 0 }
+        var parts: tm = tm()
+        (parts.tm_year, parts.tm_mon, parts.tm_mday) = (number(at: 0, count: 4) - 1_900, number(at: 4) - 1, number(at: 6))
+        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (number(at: 8), number(at: 10), number(at: 12))
+        return Timestamp(milliseconds: UInt64(clamping: timegm(&parts)) * 1_000)
+    }
+
+    /// - Returns: the paths of the older backups that stay because they hold much more.
+    func removeAll(butLatest count: Int) throws(CLIError) -> [String] {
+        let all: [BackupStore.Item] = try Self.backups(in: path, of: store)
+        let older: [BackupStore.Item] = all.filter { $0.name != newName }
+        var staying: [BackupStore.Item] = all.filter { $0.name == newName } + older.suffix(count - 1)
+        var spared: [String] = []
+        for old in older.dropLast(count - 1).reversed() {
+            var isLastWithData: Bool = true
+            for new in staying where isLastWithData { isLastWithData = try dwarfs(old, new) }
+            if isLastWithData { (staying, spared) = (staying + [old], spared + [old.path]) } else { try store.remove(old.path) }
         }
-        return names.filter { $0 != newName && fnmatch(Self.pattern, $0, 0) == 0 }
+        return spared
+    }
+
+    private func dwarfs(_ old: BackupStore.Item, _ new: BackupStore.Item) throws(CLIError) -> Bool {
+        if old.size / Self.lossFactor > new.size { return true }
+        guard new.size < Self.tellingBytesMin else { return false }
+        let newBytes: UInt64? = try contentBytes(of: new)
+        // It may only need another key, or a permission.
+        guard let oldBytes = try contentBytes(of: old) else { return old.size > new.size + new.size / 10 }
+        return oldBytes > (newBytes ?? 0) * Self.lossFactor
+    }
+
+    /// The size of its keys and values; nil if it cannot be read.
+    private func contentBytes(of item: BackupStore.Item) throws(CLIError) -> UInt64? {
+        if let known = contents[item.name] { return known }
+        var bytes: UInt64?
+        do throws(CLIError) { bytes = try store.check(store.open(item.path)).reader.sum?.bytes } catch {
+            guard error.code != .unavailable else { throw error }
+        }
+        contents.updateValue(bytes, forKey: item.name)
+        return bytes
     }
 }

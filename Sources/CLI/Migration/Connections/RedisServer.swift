@@ -23,10 +23,11 @@ extension RedisServer {
     }
 
     /// A key that is there all the time is given at least once.
-    func scan(_ database: Int, _ take: ([[UInt8]]) throws(CLIError) -> Void) throws(CLIError) {
+    func scan(_ database: Int, matching pattern: [UInt8]? = nil, _ take: ([[UInt8]]) throws(CLIError) -> Void) throws(CLIError) {
+        let options: [[UInt8]] = [word("COUNT"), word(1_000)] + (pattern.map { [word("MATCH"), $0] } ?? [])
         var cursor: [UInt8] = word(0)
         repeat {
-            let page: [RedisReply] = try ask(RedisRequest("SCAN", cursor, word("COUNT"), word(1_000)), in: database).items
+            let page: [RedisReply] = try ask(RedisRequest(words: [word("SCAN"), cursor] + options), in: database).items
             guard page.count == 2, let next = page[0].bytes else { throw .refused("\(name) gives no page for SCAN") }
             try take(page[1].items.compactMap(\.bytes))
             cursor = next

@@ -18,7 +18,7 @@ final class MappedFile {
     /// A pipe or a compressed file is first unpacked into a temporary file.
     /// - Parameter path: `-` is the standard input.
     convenience init(path: String) throws(CLIError) {
-        let file: BackupFile = try BackupFile.read(path, twice: false)
+        let file: BackupFile = try BackupFile.read(path)
         let head: [UInt8] = try file.read(Decompressor.pieceBytes)
         let decompressor: Decompressor? = try Decompressor(for: head, of: file.name)
         var status: stat = stat()

@@ -1,0 +1,82 @@
+import TorcFlags
+import TorcModel
+import TorcProtocol
+
+/// VERIFY: reads backups completely, as a restore does before it writes. It needs no ring.
+struct VerifyCommand: Equatable {
+    /// A full backup and its incremental ones, or one folder.
+    var paths: [String] = []
+    var keyFile: String = ""
+
+    /// - Returns: nil if the help is wanted.
+    static func read(_ words: [[UInt8]]) throws(UsageError) -> VerifyCommand? {
+        let flags: FlagSet<VerifyCommand> = FlagSet(
+            program: "torc VERIFY", summary: "checks that backups can be restored", operands: "FILE [NEWER…]",
+            flags: [.value("key-file", "FILE", \.keyFile, .text, "has the key of encrypted backups")])
+        guard case (var command, let paths)? = try flags.read(words, of: "VERIFY", into: VerifyCommand()) else { return nil }
+        guard !paths.isEmpty, !paths.contains(""), paths.count(where: { $0 == "-" }) < 2 else {
+            throw UsageError("VERIFY takes a backup and its incremental ones, or a folder; HELP VERIFY")
+        }
+        command.paths = paths
+        return command
+    }
+
+    /// In a folder, a backup that fails does not end the check of the others.
+    func run(printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
+        let store: BackupStore = try BackupStore(keyFile: keyFile)
+        var chains: [[String]] = [paths]
+        if paths.count == 1, BackupStore.isFolder(paths[0]) {
+            chains = try BackupFolder.backups(in: paths[0], of: store).map { [$0.path] }
+            guard !chains.isEmpty else { throw .refused("\(paths[0]) has no backup that BACKUP -keep wrote: name a file") }
+        }
+        var code: ExitCode = .ok
+        for chain in chains {
+            do throws(CLIError) {
+                let summary: Summary = try Summary(of: BackupChain(chain, in: store))
+                printer.line(printsJSON ? summary.json : Array(summary.text.utf8))
+            } catch {
+                printer.error(error.message)
+                code = error.code
+            }
+        }
+        return code
+    }
+
+    /// What a restore of a chain would bring, including the keys that have expired since.
+    private struct Summary {
+        let name: String
+        let head: BackupHead
+        var sum: BackupSum = BackupSum()
+        var keyCount: Int = 0
+
+        init(of chain: BackupChain) throws(CLIError) {
+            (name, head) = (chain.name, chain.head)
+            var (census, progress): (PageCensus, ProgressLine) = (PageCensus(), ProgressLine("counting"))
+            defer { progress.end() }
+            var (sum, keyCount): (BackupSum, Int) = (BackupSum(), 0)
+            try chain.forEachEntry { item, slot throws(CLIError) in
+                try KeyWriter.checkKind(of: item, in: slot)
+                try census.add(item, in: slot, isWanted: true)
+                sum.add(item)
+                if Database(of: item.key, in: slot) != nil { keyCount += 1 }
+            } progress: {
+                progress.show($0, bytes: sum.bytes)
+            }
+            (self.sum, self.keyCount) = (sum, keyCount)
+        }
+
+        var text: String {
+            "\(name) is intact: \(Amount.count(keyCount, "key")), \(Amount.bytes(sum.bytes)), as of \(head.time.rfc3339)"
+        }
+
+        var json: [UInt8] {
+            var object: JSONObject = JSONObject()
+            object.add("file", name)
+            object.add("ring", head.ring)
+            object.add("time", head.time.rfc3339)
+            object.add("keys", keyCount)
+            object.add("bytes", Int(clamping: sum.bytes))
+            return object.closed
+        }
+    }
+}
