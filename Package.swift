@@ -120,6 +120,7 @@ let package = Package(
         layer("TorcModel", on: ["TorcBase", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcEngine", on: ["TorcModel", "TorcBase", "CTorcXXHash"]),
         layer("TorcRDB", on: ["TorcBase", "CTorcLZF"]),
+        layer("TorcFeed", on: ["TorcModel", "TorcBase"]),
         layer("TorcWire", on: ["TorcModel", "TorcBase"]),
         layer("TorcProtocol", on: ["TorcModel", "TorcBase", "CTorcSimdJSON", "CTorcProcessor"]),
         layer("TorcStore", on: ["TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
@@ -147,6 +148,8 @@ let package = Package(
         // What programs import that were written against the first release.
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU", "CTorcCommit"]),
+        layer("TorcConsole", on: ["TorcFlags", "TorcBase"]),
+        layer("TorcSetup", on: ["TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         layer("TorcRedis", on: ["TorcProtocol", "TorcModel", "TorcBase", "CTorcDecimal"]),
         layer(
             "TorcCommands",
@@ -167,7 +170,8 @@ let package = Package(
         tool(
             "TorcSimulator",
             on: [
-                "TorcProcedures", "TorcRedis", "TorcHistory", "TorcCluster", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase",
+                "TorcProcedures", "TorcRedis", "TorcHistory", "TorcCluster", "TorcFeed", "TorcProtocol", "TorcWire", "TorcModel",
+                "TorcBase",
             ]),
         layer(
             "TorcBench",
@@ -183,7 +187,7 @@ let package = Package(
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
                 "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
-                "TorcS3",
+                "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
@@ -200,6 +204,7 @@ let package = Package(
         tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
         tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcEngine", "TorcModel", "TorcBase"]),
         tests("RDBTests", of: ["TorcTestRandom", "TorcRDB", "TorcBase"]),
+        tests("FeedTests", of: ["TorcFeed", "TorcModel", "TorcBase"]),
         tests("WireTests", of: ["TorcTestShards", "TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ProtocolTests", of: ["TorcTestRandom", "TorcProtocol", "TorcModel", "TorcBase"]),
         tests(
@@ -237,7 +242,7 @@ let package = Package(
         tests("ClientTests", of: ["TorcClient", "TorcProtocol", "TorcModel"]),
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags"]),
-        tests("CLITests", of: ["torc", "TorcClient", "TorcRDB", "TorcModel"]),
+        tests("CLITests", of: ["torc", "TorcConsole", "TorcClient", "TorcFeed", "TorcRDB", "TorcModel"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcBase"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),
     ],

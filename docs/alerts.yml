@@ -140,3 +140,28 @@ groups:
           summary: "{{ $labels.instance }} has {{ $value }} connections, over 80 % of its limit"
           description: At the limit, the node refuses new clients. Close idle connections, or raise the open-file limit if torc status warns about it.
           runbook: /usr/share/doc/torc/docs/runbook.md#torcconnectionsnearlimit
+      # These three metrics exist only once the ring has had a backup, an archive or a source.
+      - alert: TorcBackupOld
+        expr: min without (instance, pod) (torc_backup_age_seconds + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 26 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The latest backup of ring {{ or $labels.ring_id $labels.job }} is {{ $value | humanizeDuration }} old"
+          description: Look at the log of the job that makes the backups, and run it again.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcbackupold
+      - alert: TorcArchiveBehind
+        expr: min without (instance, pod) (torc_archive_age_seconds + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 60 < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of ring {{ or $labels.ring_id $labels.job }} is {{ $value | humanizeDuration }} behind"
+          description: Later changes cannot be restored. Check that torc archive runs, and read its log.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcarchivebehind
+      - alert: TorcStandbyBehind
+        expr: min without (instance, pod) (torc_standby_lag_seconds + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby {{ or $labels.ring_id $labels.job }} is {{ $value | humanizeDuration }} behind its source"
+          description: A promotion would lose that much. Check that torc standby runs and reaches the source.
+          runbook: /usr/share/doc/torc/docs/runbook.md#torcstandbybehind

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcSetup
 
 /// What a user asks for, on the command line or in the REPL.
 enum Command: Equatable {
@@ -19,6 +20,9 @@ enum Command: Equatable {
     case backup(BackupQuestion)
     case restore(BackupQuestion)
     case verify(VerifyCommand)
+    case archive(ArchiveOptions)
+    case standby(StandbyOptions)
+    case promote(StandbyOptions)
     case `import`(ImportOptions)
     case export(ExportOptions)
     case setUp(InitOptions)
@@ -30,7 +34,7 @@ enum Command: Equatable {
         [
             "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST",
             "STATUS",
-            "WATCH", "BACKUP", "VERIFY",
+            "WATCH", "BACKUP", "VERIFY", "ARCHIVE", "STANDBY", "PROMOTE",
             "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "DOCTOR", "SUPPORT", "RESTART", "HELP", "EXIT", "QUIT",
         ] + AdminOperation.names.sorted()
 
@@ -129,6 +133,19 @@ enum Command: Equatable {
         RESTORE file -no-users       … without the users; also -no-settings, and -no-keys for a ring that has its keys
         RESTORE file -replace-users  … and overwrites users that the ring already has
 
+        Going back to any second:
+        ARCHIVE folder               keeps writing snapshots and all changes there, or to s3://bucket/prefix; also with -key-file and -rate
+        ARCHIVE folder -keep 7d      … and deletes what only earlier times need
+        ARCHIVE folder -skip 1,2     … without those databases; -no-users: without the users
+        RESTORE folder -at time      restores the state of 2026-03-01T14:02:59Z, or the latest; also with -flush, -merge and -prefix
+        VERIFY folder                reads an archive completely, and says which times it has; -at time: only that state
+
+        A second site; -server names the standby:
+        STANDBY host:port            makes the ring a read-only copy of that one, and keeps it up to date; -flush deletes its keys first
+        STANDBY … -source-user name  logs in there as another user; also -source-password-file and -source-tls-ca
+        PROMOTE -from host:port      switches over from that ring without loss, and makes it read-only
+        PROMOTE                      lets the standby take writes after its source is lost; -force skips the checks
+
         Moving in from Redis or Valkey, and out again:
         IMPORT dump.rdb              writes the keys and functions of an RDB file to the ring; -: from standard input
         IMPORT appendonlydir         … of an AOF folder or file, also in gzip or zstd; -alone: one part without the others
@@ -146,6 +163,8 @@ enum Command: Equatable {
         IMPORT url -source-tls-ca f  whom to trust for rediss://; also -source-tls-cert and -source-tls-key
         EXPORT dump.rdb              writes the ring to a file that Redis and Valkey load; -: to standard output; also with -rate
         EXPORT dump.rdb -for valkey  … with the expiries of hash fields in Valkey's encoding
+        EXPORT redis://host -follow  copies the ring to that server, and keeps it up to date until Ctrl-C; -flush empties it first
+        EXPORT url -target-password-file f  has that server's password; -target-tls-ca f: whom to trust for rediss://
 
         Others:
         bench [FLAGS]                measures servers under load, from the command line only; torc bench -help
@@ -192,6 +211,9 @@ extension Command {
         case "BACKUP": self = try BackupQuestion.backup(rest).map(Command.backup) ?? .help(about: "BACKUP")
         case "RESTORE": self = try BackupQuestion.restore(rest).map(Command.restore) ?? .help(about: "RESTORE")
         case "VERIFY": self = try VerifyCommand.read(rest).map(Command.verify) ?? .help(about: "VERIFY")
+        case "ARCHIVE": self = try ArchiveOptions.read(rest).map(Command.archive) ?? .help(about: "ARCHIVE")
+        case "STANDBY": self = try StandbyOptions.standby(rest).map(Command.standby) ?? .help(about: "STANDBY")
+        case "PROMOTE": self = try StandbyOptions.promote(rest).map(Command.promote) ?? .help(about: "PROMOTE")
         case "IMPORT": self = try ImportOptions.read(rest).map(Command.import) ?? .help(about: "IMPORT")
         case "EXPORT": self = try ExportOptions.read(rest).map(Command.export) ?? .help(about: "EXPORT")
         case "INIT": self = try InitOptions.read(rest).map(Command.setUp) ?? .help(about: "INIT")

@@ -2,6 +2,7 @@ import TorcBase
 import TorcClient
 import TorcModel
 import TorcProtocol
+import TorcSetup
 
 /// Carries out commands and prints what comes of them.
 struct Executor {
@@ -52,6 +53,14 @@ struct Executor {
         case .restore(let question):
             return try transfer { place throws(CLIError) in try RestoreCommand(question, place, only: database).run() }
         case .verify(let command): return try command.run(printsJSON: printsJSON, printer)
+        case .archive(let options): return try ArchiveCommand(options, of: place(), printer: printer).run()
+        case .standby(let options):
+            return try StandbyCommand(options, at: place(), of: options.source(like: client, timeout), printer: printer).run()
+        case .promote(let options):
+            let source: RingPlace? = options.servers.isEmpty ? nil : try options.source(like: client, timeout)
+            return try PromoteCommand(at: place(), from: source, forces: options.forces).run(printsJSON: printsJSON, printer)
+        case .export(let options) where options.target != nil:
+            return try LiveExport.run(options, place(), only: database, printer: printer)
         case .setUp(let options): return InitCommand(options: options, printsJSON: printsJSON, printer: printer).run()
         case .import(let options): return try run(options)
         case .export(let options):
@@ -164,13 +173,14 @@ struct Executor {
 
     private func run(_ options: ImportOptions) throws(CLIError) -> ExitCode {
         guard database == nil else { throw .refused("IMPORT takes -map FROM:TO instead of -database") }
-        let place: RingPlace = try RingPlace(client: client, servers: servers, timeout: timeout)
-        return try ImportCommand.run(options, place, printer: printer, printsJSON: printsJSON)
+        return try ImportCommand.run(options, place(), printer: printer, printsJSON: printsJSON)
     }
+
+    private func place() throws(CLIError) -> RingPlace { try RingPlace(client: client, servers: servers, timeout: timeout) }
 
     /// Between the ring and a file.
     private func transfer(_ run: (RingPlace) throws(CLIError) -> TransferReport) throws(CLIError) -> ExitCode {
-        let report = try run(try RingPlace(client: client, servers: servers, timeout: timeout))
+        let report = try run(place())
         // Standard output may be the backup.
         if report.isOnOutput {
             printer.error(report.text)

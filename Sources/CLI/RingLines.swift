@@ -55,7 +55,11 @@ enum RingLines {
     // MARK: History
 
     static func history(of history: TorcHistory) -> [String] {
-        history.changes.isEmpty ? ["nothing has changed yet"] : history.changes.map(line)
+        let flushes: [String] = history.flushes.map {
+            VisibleText.line("\(Timestamp(milliseconds: $0.milliseconds).rfc3339)  \($0.command) by \($0.user) at \($0.address)")
+        }
+        return (history.changes.isEmpty ? ["nothing has changed yet"] : history.changes.map(line))
+            + (flushes.isEmpty ? [] : ["", "flushes and swaps:"] + flushes)
     }
 
     static func past(of past: TorcPast) -> [String] {

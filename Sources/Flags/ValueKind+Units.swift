@@ -6,7 +6,7 @@ extension ValueKind where Value == Duration {
 
     /// Milliseconds of each unit.
     private static var units: [(name: String, size: Int64)] {
-        [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)]
+        [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)]
     }
 
     private static func parseDuration(_ text: String) throws(InvalidValue) -> Duration {

@@ -54,6 +54,26 @@ extension HTTPConversation {
         }
     }
 
+    /// `POST /cluster/backups`: stores the time of a backup that has succeeded, for STATUS and the metrics.
+    func write(_ note: RingNote, _ time: Timestamp) {
+        guard let ring = clients.ring else { return fail(HTTPFault(.unavailable("this node is in no ring yet"))) }
+        let write: Write = Write(.set(Array("\(time.milliseconds)".utf8)), for: .forever)
+        ring.ask(.write(write), of: note.name, in: RingNote.slot) { [weak self] outcome in
+            if case .written = outcome { self?.finish(HTTPResponse(.noContent)) } else { self?.fail(HTTPFault(outcome)) }
+        }
+    }
+
+    /// `POST /cluster/feed`: the node answers from its own memory.
+    func readFeed(after positions: [FeedPosition]) -> HTTPResponse {
+        guard let reply = clients.ring?.feed(after: positions) else {
+            guard clients.ring?.isReady == true else { return HTTPResponse(HTTPFault(.unavailable("this node is not ready"))) }
+            return HTTPResponse(HTTPFault(.conflict, StandbyJob.needsWideShards))
+        }
+        var writer: ByteWriter = ByteWriter()
+        writer.write(reply)
+        return HTTPResponse(.ok, .bytes, writer.bytes)
+    }
+
     /// `POST /cluster/entries`: writes entries from a backup. Any node accepts them, even one that redirects clients.
     /// Consecutive entries of one slot are written atomically.
     /// - Parameter slot: nil for keys of database 0, which the ring's layout places.

@@ -18,6 +18,9 @@ extension HTTPConversation {
             case .reserve(let count): beginJob(exchange) { reserveIDs(request, count: count) }
             case .write(let parts): beginJob(exchange) { restore(parts, of: request) }
             }
+        case .note(let note, let time): beginJob(exchange) { write(note, time) }
+        case .feed(let positions): say(readFeed(after: positions), exchange)
+        case .standby(let request): beginJob(exchange) { StandbyJob(for: self).run(request) }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .admin(let operation):
             askDesk(exchange, operation.answersWithJSON ? .status : .result) { $0.perform(operation, token: $1) }

@@ -151,6 +151,7 @@ extension RedisConversation {
     private func observe(_ command: RESPCommand, since: UInt64?) {
         guard !session.hasRejected else { return }
         if redis.diagnosis.isMonitored { redis.showToMonitors(command, of: self) }
+        FlushWatch.observe(command, of: self)
         if let since { timer.didDispatch(command, since: since) }
     }
 }

@@ -14,6 +14,11 @@ package struct ServingSettings: Sendable {
     package var plainStringBytesMax: Int = Limits.largeValueBytes
     /// What the snapshots for running backups may take of memory.
     package var snapshotBytesMax: Int = 256 * 1024 * 1024
+    /// What the entries for followers may take of memory, and up to how much those of the last seconds may.
+    package var feedBytesMax: Int = Limits.backlogBytesMax
+    package var feedBurstBytesMax: Int = Limits.backlogBytesMax
+    /// How long the ring keeps entries after a follower's last request.
+    package var feedLease: Duration = .seconds(900)
     /// Pages of one collection that one write removes.
     package var garbagePagesMax: Int = 256
     /// Flushed keys that one write removes.

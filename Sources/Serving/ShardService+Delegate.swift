@@ -16,6 +16,7 @@ extension ShardService: ReplicationDelegate {
     package func onConfirmationsChanged() { readPath.hurry() }
     package func onResume(of replica: Replica) {
         if replica.isWide { slotLocks.restoreLocks(of: replica) }
+        feed.onResume(of: replica)
         admission.resume(replica)
     }
 
@@ -64,6 +65,7 @@ extension ShardService: ReplicationDelegate {
 
     package func onReshape(from old: [Replica], to new: [Replica]) {
         backupCuts.passSnapshots(of: old, to: new)
+        feed.onReshape(from: old, to: new)
         lockDrain.onReshape(from: old)
         for replica in old {
             keyEvents.discardEvents(of: replica)
@@ -83,6 +85,7 @@ extension ShardService: ReplicationDelegate {
 
     package func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {
         backupCuts.keepOriginals(changedBy: entry, after: previous, in: replica)
+        feed.willApply(entry, after: previous, in: replica)
     }
 
     package func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in slot: Slot) {
@@ -105,7 +108,11 @@ extension ShardService: ReplicationDelegate {
 
     package func onSoonerExpiry(in slot: Slot) { expirer.noteUrgency(in: slot) }
     package func onDrop(of replica: Replica) { replica.forEachSlot(accesses.forget) }
-    package func onSessionOpened(with node: NodeID) { backupCuts.exchangeCuts(with: node) }
+
+    package func onSessionOpened(with node: NodeID) {
+        backupCuts.exchangeCuts(with: node)
+        feed.announce(to: node)
+    }
 
     package func onSessionClosed(with node: NodeID) {
         responder.onSessionClosed(with: node)
@@ -123,6 +130,7 @@ extension ShardService: ReplicationDelegate {
         case .waiter(let message): blockedClients.onWaiter(message, from: node)
         case .cache(let message): memory.onCacheMessage(message, from: node)
         case .cuts(let latest, let list): backupCuts.onCuts(latest: latest, list)
+        case .feed(let message): feed.onMessage(message)
         default: break
         }
     }

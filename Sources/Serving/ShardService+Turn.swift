@@ -12,13 +12,14 @@ extension ShardService {
         keyspace.watchFlushes()
         expirer.onTick(intervals: intervals)
         accesses.onTick()
-        if memory.hasMemoryLimits { evictor.onTick() }
+        if evicts { evictor.onTick() }
         replicator.integrity.stopCorruptCopies()
         reservations.onTick()
         votes.onTick()
         lockDrain.onTick()
         lockTable.onTick(replica: replicator.replica)
         backupCuts.onTick()
+        feed.onTick()
         busyNotices.onTick()
         provisional.onTick()
         admission.onTick()
@@ -35,12 +36,13 @@ extension ShardService {
     package func isIdle(for span: Duration) -> Bool {
         replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
             && votes.isEmpty && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
+            && !feed.isFollowed
     }
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
         if keyEvents.hasUnpublishedEvents { return replicator.now }
-        return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(memory.hasMemoryLimits ? evictor.nextStepAt : nil)
+        return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(evicts ? evictor.nextStepAt : nil)
             .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
             .orEarlier(provisional.nextReminderAt)
     }
@@ -49,7 +51,7 @@ extension ShardService {
     package func endTurn() {
         if isDue(nextFlushStepAt) { flushCollector.step() }
         if replicator.isBeyondMemory { parking.resume() }
-        if memory.hasMemoryLimits { evictor.step() }
+        if evicts { evictor.step() }
         if isDue(collector.nextStepAt) { collector.step() }
         if isDue(slotLocks.nextStepAt) { slotLocks.resolveLocks() }
         if isDue(longCommands.nextStepAt) { longCommands.step() }
@@ -78,6 +80,8 @@ extension ShardService {
         responder.sendResponses()
     }
 
+    /// A standby has the keys that its source has.
+    private var evicts: Bool { memory.hasMemoryLimits && !admission.isStandby }
     private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
     private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue || admission.hasDrainedLog }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }

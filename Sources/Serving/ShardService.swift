@@ -10,7 +10,10 @@ package final class ShardService {
     package let settings: ServingSettings
     /// The ring's settings, as this node last heard them.
     package var parameters: Parameters = Parameters() {
-        didSet { if parameters != oldValue { memory.onParametersChanged() } }
+        didSet {
+            admission.isStandby = parameters.isStandby
+            if parameters != oldValue { memory.onParametersChanged() }
+        }
     }
     package var layout: DatabaseLayout = .sharded
     /// True once the ring's settings record that level: no node without patches and provisional responses can join any more.
@@ -50,6 +53,8 @@ package final class ShardService {
     let voter: Voter
     package let votes: VoteTable
     let backupCuts: BackupCuts
+    package let feed: FeedSource
+    let mirror: Mirror
     package let expirer: Expirer
     let collector: GarbageCollector
     let flushCollector: FlushCollector
@@ -85,6 +90,8 @@ package final class ShardService {
         voter = Voter(replicator)
         votes = VoteTable(replicator)
         backupCuts = BackupCuts(replicator)
+        feed = FeedSource(replicator)
+        mirror = Mirror(replicator)
         expirer = Expirer(replicator)
         collector = GarbageCollector(replicator)
         flushCollector = FlushCollector(replicator)
@@ -101,7 +108,7 @@ package final class ShardService {
             admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
             provisional, writePath, writeSets, sharedWrites, earlyAnswers, executor,
             longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
-            participant, voter, votes, backupCuts, expirer, collector, flushCollector, memory, evictor, accesses,
+            participant, voter, votes, backupCuts, feed, mirror, expirer, collector, flushCollector, memory, evictor, accesses,
         ]
         for part in parts { part.attach(to: self) }
         replicator.delegate = self

@@ -129,6 +129,7 @@ package enum PeerMessage: Equatable, Sendable {
 
     /// Backups that are running, and the highest number of a cut that the sender knows.
     case cuts(latest: UInt64, [Cut])
+    case feed(FeedMessage)
 
     /// Publish and subscribe.
     case channels(ChannelMessage)
@@ -151,7 +152,7 @@ extension PeerMessage: WireFormat {
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
         case relay = 110
-        case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164
+        case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164, feed = 165
         case farewell = 45, farewellHeard = 46, disk = 47
         // Only links to 0.1.0 carried 51 and 52: do not reuse them.
         case statusRequest = 50, statusReport = 53
@@ -187,6 +188,7 @@ extension PeerMessage: WireFormat {
             writer.write(Kind.shortage.rawValue)
             writer.write(shortage?.rawValue ?? 0)
         case .cache(let body): Self.write(.cache, body, to: &writer)
+        case .feed(let body): Self.write(.feed, body, to: &writer)
         case .cuts(let latest, let list):
             Self.write(.cuts, latest, to: &writer)
             writer.write(list)
@@ -283,6 +285,7 @@ extension PeerMessage: WireFormat {
             guard shortage != nil || number == 0 else { throw .invalid("shortage") }
             self = .shortage(shortage)
         case .cache: self = .cache(try reader.read())
+        case .feed: self = .feed(try reader.read())
         case .cuts: self = try .cuts(latest: reader.readUInt64(), reader.readArray(elementBytesMin: Cut.wireBytes))
         case .acknowledge: self = .acknowledge(try reader.readArray(elementBytesMin: ShardPosition.wireBytes))
         case .settled: self = .settled(try reader.readArray(elementBytesMin: ShardPosition.wireBytes))

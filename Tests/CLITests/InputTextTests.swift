@@ -1,6 +1,6 @@
 import XCTest
 
-@testable import torc
+@testable import TorcConsole
 
 final class InputTextTests: XCTestCase {
     private static let text = "SET a 1\r\nSET é 😀\n"

@@ -123,6 +123,14 @@ class AlertTests(unittest.TestCase):
         after = self.three | {'n1': self.three['n1'] | {'torc_degraded': '2'}}
         self.check(series(self.three, after), firing('severity="warning"', NodeDegraded=1), critical('13m'))
 
+    def test_an_old_backup_and_followers_that_are_behind_warn_once_for_the_ring(self):
+        def aged(backup, others):
+            ages = {'torc_backup_age_seconds': backup, 'torc_archive_age_seconds': others, 'torc_standby_lag_seconds': others}
+            return {name: metrics | ages for name, metrics in self.three.items()}
+
+        self.check(series(aged('90000', '9'), aged('90000', '9')), firing(''))
+        self.check(series(aged('9', '9'), aged('100000', '90')), firing('', BackupOld=1, ArchiveBehind=1, StandbyBehind=1))
+
     def test_a_drained_node_is_not_reported_as_unready(self):
         unready = self.three['n1'] | {'torc_ready': '0'}
         for metrics, counts in (unready, {'NodeNotReady': 1}), (unready | {'torc_drained': '1'}, {}):

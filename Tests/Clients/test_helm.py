@@ -28,6 +28,7 @@ PROTECTED = {'auth': {'existingSecret': 'own'}, 'sentinel': {'auth': True}, 'tls
 PLACED = {'spread': {'nodes': 'preferred', 'zones': 'required'}, 'nodeSelector': {'disk': 'ssd'}, 'priorityClassName': 'high',
           'tolerations': [{'operator': 'Exists'}], 'imagePullSecrets': [{'name': 'pull'}], 'podLabels': {'team': 'shop'},
           'podAnnotations': {'owner': 'shop'}, 'persistence': {'storageClass': 'fast'}, 'rbac': {'create': False}}
+ARCHIVED = {'archive': {'destination': 's3://vault/shop', 'flags': ['-keep', '3d'], 'envSecret': 's3', 'keySecret': 'key', 'existingClaim': 'disk'}}
 QUICK = {'settings': {'transfer-rate': 0}, 'shutdown': {'drainSeconds': 0}}
 needs_helm = unittest.skipUnless(HELM, 'no helm: install micromamba, and run scripts/setup')
 
@@ -55,7 +56,7 @@ def application(resources):
 @needs_helm
 class Manifests(unittest.TestCase):
     def test_chart_withAndWithoutOptions_passesLintAndSchemas(self):
-        for values, version in (({}, '1.29'), (PROTECTED | PLACED, '1.37')):
+        for values, version in (({}, '1.29'), (PROTECTED | PLACED | ARCHIVED, '1.37')):
             helm('lint', '--strict', CHART, values=values)
             resources = render(values)
             for item in (*resources.values(), application(resources)):
@@ -64,6 +65,7 @@ class Manifests(unittest.TestCase):
     def test_values_unsafeOrMisspelled_areRefusedByName(self):
         for values, name in (({'replicaCount': 2}, 'replicaCount'), ({'replicas': 5}, 'replicas'),
                              ({'settings': {'on-term': 'leave'}}, 'on-term'), ({'tls': {'only': True}}, 'tls.existingSecret'),
+                             ({'archive': {'destination': '/archive/shop'}}, 'archive.existingClaim'),
                              ({'serviceMonitor': {'enabled': True}}, 'serviceMonitor.existingSecret')):
             with self.subTest(name), self.assertRaisesRegex(ValueError, name): render(values)
 
@@ -80,13 +82,14 @@ class Manifests(unittest.TestCase):
         self.assertEqual(*(render({'replicaCount': count})['StatefulSet/torc']['spec']['template'] for count in (3, 7)))
 
     def test_selectors_matchNodesAndNoHook(self):
-        resources = render(PROTECTED)
+        resources = render(PROTECTED | ARCHIVED)
         services = [item for item in resources.values() if item['kind'] == 'Service']
         budget, monitor = (resources[f'{kind}/torc']['spec']['selector']['matchLabels']
                            for kind in ('PodDisruptionBudget', 'ServiceMonitor'))
         for selector in (budget, *(item['spec']['selector'] for item in services)):
             self.assertTrue(selects(selector, resources['StatefulSet/torc']['spec']['template']))
             self.assertFalse(selects(selector, resources['Job/torc-pre-upgrade']['spec']['template']))
+            self.assertFalse(selects(selector, resources['Deployment/torc-archive']['spec']['template']))
         self.assertEqual([item['metadata']['name'] for item in services if selects(monitor, item)], ['torc-peers'])
 
     def test_gateway_inParentChart_equalsThePatch(self):

@@ -9,7 +9,8 @@ from processes import until
 
 # For each setting that is not a number: its value in the file, and an operator's later one.
 CHOICES = {'notify-keyspace-events': ('xE', ''), 'read-leases': ('yes', 'no'), 'maxmemory-policy': ('allkeys-lru', 'volatile-ttl'),
-           'cluster-commands': ('no', 'yes'), 'maxmemory': ('1000000000', '2000000000'), 'pipeline-order': ('per-key', 'strict')}
+           'cluster-commands': ('no', 'yes'), 'maxmemory': ('1000000000', '2000000000'), 'pipeline-order': ('per-key', 'strict'),
+           'standby': ('yes', 'no')}
 
 
 class RingSettingsTests(GuardedCase):

@@ -28,7 +28,7 @@ VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Control|Coordination|Membership|R
 # Started first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'.*(Swift Testing|Defect|TargetsProperty|ClusterTests\.)')
 # These keep more than one core busy, so they run one after the other, beside Redis's suite.
-BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications|shards)'
+BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications|shards|archive|standby)'
                   r'|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
 # Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page,
 # BullMQ's patience with a long script, and the 2 ms after which a commit notice needs a message of its own.

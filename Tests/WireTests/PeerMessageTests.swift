@@ -102,6 +102,7 @@ final class PeerMessageTests: XCTestCase {
             .doubt(slot.shard), .mend(SlotEpoch(slot: slot, epoch: 3)),
             .dropQuery(DropQuery(item, copy: nil)),
             .dropQuery(DropQuery(item, copy: Vouch(shard: slot.shard, epoch: 3, position: version, digest: 1))),
+            .feed(.followed(milliseconds: 900_000)), .feed(.holdCuts),
             .cuts(latest: 9, [Cut(number: 8, slotsDone: 256)]),
             .dropGranted(item), .dropDelayed(DropDelay(item, .incomplete, nodes: [member.node])), .farewell, .farewellHeard,
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),

@@ -21,9 +21,12 @@ struct BackupChain {
 
     /// Reads all of each file.
     init(_ paths: [String], in store: BackupStore = BackupStore()) throws(CLIError) {
+        try self.init(files: paths.map(store.keep), in: store)
+    }
+
+    init(files: [BackupFile], in store: BackupStore = BackupStore()) throws(CLIError) {
         var links: [Link] = []
-        for path in paths {
-            let file = try store.keep(path)
+        for file in files {
             try file.rewind()
             let (reader, check): (BackupReader, BackupCheck) = try store.check(file, notesChanges: true)
             links.append(Link(file: file, head: reader.head, configuration: reader.configuration, check: check))
@@ -46,6 +49,9 @@ struct BackupChain {
     func hasOnlyOlder<Item>(_ part: (RingConfiguration) -> [Item]) -> Bool {
         part(configuration).isEmpty && links.contains { !part($0.configuration).isEmpty }
     }
+
+    /// The version at which it has each slot.
+    var versions: [Version] { links.last?.check.versions ?? [] }
 
     var hasPages: Bool { links.contains(where: \.check.hasPages) }
 

@@ -48,8 +48,10 @@ struct BackupCommand {
         do throws(CLIError) {
             let configuration: RingConfiguration = try RingConfiguration.fetch(question, from: place)
             if !configuration.users.isEmpty { (file as? BackupFile)?.hideFromOthers() }
-            let writer = try write(configuration, to: file)
+            let copy: RingCopy = RingCopy(of: place, with: configuration, since: older, bytesPerSecond: question.bytesPerSecond)
+            let (writer, cut): (BackupWriter, Timestamp) = try copy.write(to: file)
             try file.finish()
+            place.report(.backup, asOf: cut)
             let (entries, bytes, size): (UInt64, UInt64, UInt64) = (writer.keys, writer.sum.bytes, store.size(for: writer.bytes))
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(
@@ -63,17 +65,6 @@ struct BackupCommand {
             file.discard()
             throw error
         }
-    }
-
-    private func write(_ configuration: RingConfiguration, to file: any ByteSink) throws(CLIError) -> BackupWriter {
-        let head = BackupHead(ring: place.id, time: Self.now, slots: UInt32(Slot.count), older: older?.link)
-        var writer = try BackupWriter(head, configuration: configuration) { bytes throws(CLIError) in try file.write(bytes) }
-        let reader: CutReader = CutReader(of: place, since: older?.versions, bytesPerSecond: question.bytesPerSecond) {
-            piece throws(CLIError) in try writer.add(piece)
-        }
-        try reader.read { _ in writer.restartCounts() }
-        try writer.finish()
-        return writer
     }
 
     static var now: Timestamp {

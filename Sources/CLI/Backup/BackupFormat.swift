@@ -4,13 +4,15 @@ import TorcBase
 enum BackupFormat {
     /// Raised with every change that an older `torc` cannot read.
     ///
-    /// No checksum covers the number, so any two formats differ in at least two bits: 3, 5, 6, 9 and 10 do not exist.
+    /// No checksum covers the number, so any two formats differ in at least two bits: 3, 5, 6, 9, 10 and 12 do not exist.
     static let number: UInt32 = 8
     /// The last format without users and settings.
     static let keysOnlyNumber: UInt32 = 4
     /// An encrypted file, whose content is a backup of another format.
     static let encryptedNumber: UInt32 = 11
-    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, 7, number]
+    /// A segment of an archive.
+    static let changesNumber: UInt32 = 13
+    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, 7, number, changesNumber]
     private static let magic = Array("TORCBKUP".utf8)
     static let bytes = magic.count + 4
 

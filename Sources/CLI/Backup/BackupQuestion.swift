@@ -22,6 +22,8 @@ struct BackupQuestion: Equatable {
     var merges: Bool = false
     /// A restore first deletes the ring's keys.
     var flushes: Bool = false
+    /// If set, the file is an archive.
+    var time: RestoreTime?
 
     /// Of a backup, unless it is told otherwise: it leaves the ring to its clients.
     static let backupBytesPerSecond = 30_000_000
@@ -47,6 +49,7 @@ struct BackupQuestion: Equatable {
         let prefix: Flag<BackupQuestion> = .value(
             "prefix", "TEXT", \.prefix, .text, "only keys that begin so; the ring may have others")
         let flags: [Flag<BackupQuestion>] = [
+            .value("at", "TIME", \.time, RestoreTime.kind, "FILE is an archive; restores its state of that time, or the latest"),
             rate, prefix, .toggle("no-keys", \.skipsKeys, "only users and settings; the ring may have keys"),
             .toggle("replace-users", \.replacesUsers, "overwrites users that the ring already has"),
             .toggle("merge", \.merges, "overwrites the backup's keys, and keeps the ring's others"),
@@ -55,6 +58,7 @@ struct BackupQuestion: Equatable {
         let found = try read(
             words, "RESTORE", "writes a backup to a ring", "FILE [NEWER…]", flags + common, BackupQuestion())
         guard found?.files.count(where: { $0 == "-" }) ?? 0 < 2 else { throw UsageError("RESTORE takes - once") }
+        guard found?.time == nil || found?.files.count == 1 else { throw UsageError("RESTORE -at takes one archive") }
         if let found, [found.merges, found.flushes, found.skipsKeys].count(where: \.self) > 1 {
             throw UsageError("RESTORE takes only one of -merge, -flush and -no-keys")
         }

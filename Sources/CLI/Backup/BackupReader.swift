@@ -21,6 +21,7 @@ struct BackupReader {
         self.name = name
         self.read = read
         let format: UInt32 = try BackupFormat.check(try read(BackupFormat.bytes), of: name)
+        guard format != BackupFormat.changesNumber else { throw .refused("\(name) is a part of an archive: name its folder") }
         let block = try Self.next(0, read, name, blockChecksums)
         guard block.kind == .head, let head = Self.decode(block.plain) as BackupHead? else { throw Self.damage(name, 0) }
         self.head = head
@@ -60,7 +61,7 @@ struct BackupReader {
         }
     }
 
-    private static func next(
+    static func next(
         _ number: UInt32, _ read: (Int) throws(CLIError) -> [UInt8], _ name: String, _ checksums: ContentDigest.Running
     ) throws(CLIError) -> BackupBlock {
         let head = try read(BackupBlock.headBytes)
@@ -73,7 +74,7 @@ struct BackupReader {
         return block
     }
 
-    private static func decode<Value: WireFormat>(_ bytes: [UInt8]) -> Value? {
+    static func decode<Value: WireFormat>(_ bytes: [UInt8]) -> Value? {
         var reader = ByteReader(bytes)
         guard let value = try? reader.read() as Value, reader.isAtEnd else { return nil }
         return value
@@ -83,7 +84,7 @@ struct BackupReader {
         .refused("\(name) is not whole: it ends too early")
     }
 
-    private static func damage(_ name: String, _ block: UInt32) -> CLIError {
+    static func damage(_ name: String, _ block: UInt32) -> CLIError {
         .refused("\(name) is damaged in block \(block)")
     }
 }

@@ -23,13 +23,24 @@ struct RestoreCommand {
         let chain: BackupChain
         let census: PageCensus
         do throws(CLIError) {
-            chain = try BackupChain(question.files, in: BackupStore(keyFile: question.keyFile))
+            chain = try openChain()
             census = question.skipsKeys ? PageCensus() : try countPages(of: chain)
         } catch {
             throw CLIError(message: "\(error.message); nothing was restored", code: error.code)
         }
         if needsEmptyRing { try checkIsEmpty(KeyWriter(place.connect())) }
-        return isPartial ? try restoreKeys(chain, census) : try restoreAll(chain, census)
+        var report: TransferReport = isPartial ? try restoreKeys(chain, census) : try restoreAll(chain, census)
+        if question.time != nil { report.text += ", as of \(chain.head.time.rfc3339)" }
+        return report
+    }
+
+    private func openChain() throws(CLIError) -> BackupChain {
+        let store: BackupStore = try BackupStore(keyFile: question.keyFile)
+        if let time = question.time { return try Archive(question.files[0], in: store).state(at: time) }
+        guard !BackupStore.isFolder(question.files[0]) else {
+            throw .refused("\(question.files[0]) is a folder: name a backup in it, or give the time with -at if it is an archive")
+        }
+        return try BackupChain(question.files, in: store)
     }
 
     private var needsEmptyRing: Bool { prefix.isEmpty && !question.skipsKeys && !question.merges && !question.flushes }

@@ -11,6 +11,8 @@ struct RingPlace {
     let timeout: Duration
     /// The ACL user that `torc` logs in as.
     let user: String
+    /// True if it follows another ring.
+    let isStandby: Bool
     private let access: Access
 
     init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(CLIError) {
@@ -22,13 +24,37 @@ struct RingPlace {
             throw CLIError(error)
         }
         id = status.ring.first { $0.name == "id" }?.value ?? ""
+        isStandby = status.ring.contains { $0.name == "standby_of" }
         let others = status.nodes.filter { $0.liveness == "alive" }.compactMap { NodeAddress($0.addr) }
         self.servers = servers + others.filter { !servers.contains($0) }
         self.timeout = timeout
         user = client.options.user ?? "default"
     }
 
+    /// A standby applies a transaction in several writes, so its own feed has no consistent points.
+    func checkCanBeFollowed() throws(CLIError) {
+        if isStandby {
+            throw .refused("\(servers[0]) is in a standby, which cannot be followed: name the ring that takes the writes")
+        }
+    }
+
     func connect() -> RingLine { RingLine(servers, access, patience: timeout) }
+
+    func connect(to node: NodeAddress, patience: Duration) throws(CLIError) -> ServerLine {
+        try ServerLine(to: node, access, patience: patience)
+    }
+
+    /// Tells the ring the age of its backup or archive. It is tried once at each node, and a ring of an earlier release does not take it.
+    func report(_ note: RingNote, asOf time: Timestamp, patience: Duration = .seconds(2)) {
+        let target: String = "\(HTTPNodeRequest.backupsPath)?time_ms=\(time.milliseconds)&archive=\(note == .archive)"
+        for node in servers {
+            guard let line = try? connect(to: node, patience: patience), (try? line.ask("POST", target, [])) != nil else {
+                continue
+            }
+            do throws(CLIError) { _ = try line.readAnswer() } catch { if error.isPassing { continue } }
+            return
+        }
+    }
 
     /// It waits longer, since one large key can take many seconds.
     func connectAsRedis(on loop: Loop? = nil) -> RingLine {

@@ -22,13 +22,13 @@ struct SavedSetting: Equatable {
 
     var canLoseKeys: Bool { suspended.map { $0 != self } ?? false }
 
-    /// The number of replicas, and every setting that differs from its default.
+    /// The number of replicas, and every setting that differs from its default. Being a standby is not passed on.
     static func list(_ settings: TorcSettings) -> [SavedSetting] {
         var list: [SavedSetting] = [SavedSetting(name: Parameter.replicas.text, value: "\(settings.replicas)")]
         for assignment in settings.assignments {
-            guard let parameter = try? Parameter(assignment: assignment), parameter.value != parameter.key.defaultValue else {
-                continue
-            }
+            guard let parameter = try? Parameter(assignment: assignment), parameter.value != parameter.key.defaultValue,
+                parameter.key.name != .standby
+            else { continue }
             list.append(SavedSetting(name: parameter.key.text, value: parameter.valueText))
         }
         return list

@@ -33,7 +33,7 @@ extension ServerLine {
         case 410: return nil
         case 404 where mayBeUnknown: return nil
         case 403 where mayBeUnknown: throw .denied(Self.reason(body))
-        case 404: throw .refused("the server is of an earlier release, which knows nothing of backups")
+        case 404: throw .refused("the server is of an earlier release, which cannot do this: upgrade the ring first")
         // Else there is no room for more.
         case 503 where !isPassing: throw CLIError(message: Self.reason(body), code: .unavailable)
         case 503, 504: throw .unreachable(Self.reason(body))

@@ -7,12 +7,17 @@ struct VerifyCommand: Equatable {
     /// A full backup and its incremental ones, or one folder.
     var paths: [String] = []
     var keyFile: String = ""
+    /// Only this state of an archive.
+    var time: RestoreTime?
 
     /// - Returns: nil if the help is wanted.
     static func read(_ words: [[UInt8]]) throws(UsageError) -> VerifyCommand? {
         let flags: FlagSet<VerifyCommand> = FlagSet(
             program: "torc VERIFY", summary: "checks that backups can be restored", operands: "FILE [NEWER…]",
-            flags: [.value("key-file", "FILE", \.keyFile, .text, "has the key of encrypted backups")])
+            flags: [
+                .value("key-file", "FILE", \.keyFile, .text, "has the key of encrypted backups"),
+                .value("at", "TIME", \.time, RestoreTime.kind, "FILE is an archive; checks only its state of that time"),
+            ])
         guard case (var command, let paths)? = try flags.read(words, of: "VERIFY", into: VerifyCommand()) else { return nil }
         guard !paths.isEmpty, !paths.contains(""), paths.count(where: { $0 == "-" }) < 2 else {
             throw UsageError("VERIFY takes a backup and its incremental ones, or a folder; HELP VERIFY")
@@ -24,8 +29,10 @@ struct VerifyCommand: Equatable {
     /// In a folder, a backup that fails does not end the check of the others.
     func run(printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
         let store: BackupStore = try BackupStore(keyFile: keyFile)
+        if time != nil { return try verify(Archive(paths[0], in: store), printsJSON: printsJSON, printer) }
         var chains: [[String]] = [paths]
         if paths.count == 1, BackupStore.isFolder(paths[0]) {
+            if let archive = archive(in: store) { return try verify(archive, printsJSON: printsJSON, printer) }
             chains = try BackupFolder.backups(in: paths[0], of: store).map { [$0.path] }
             guard !chains.isEmpty else { throw .refused("\(paths[0]) has no backup that BACKUP -keep wrote: name a file") }
         }
@@ -35,11 +42,28 @@ struct VerifyCommand: Equatable {
                 let summary: Summary = try Summary(of: BackupChain(chain, in: store))
                 printer.line(printsJSON ? summary.json : Array(summary.text.utf8))
             } catch {
+                // Nothing tells a prefix in S3 from the name of an object.
+                if chain == paths, error.code == .usage, let archive = archive(in: store) {
+                    return try verify(archive, printsJSON: printsJSON, printer)
+                }
                 printer.error(error.message)
                 code = error.code
             }
         }
         return code
+    }
+
+    private func archive(in store: BackupStore) -> Archive? {
+        (try? Archive(paths[0], in: store)).flatMap { $0.catalog.isEmpty ? nil : $0 }
+    }
+
+    private func verify(_ archive: Archive, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
+        if time == nil { try archive.checkAllFiles() }
+        var summary: Summary = try Summary(of: archive.state(at: time ?? .latest))
+        summary.windows = archive.catalog.windows.map(\.times)
+        printer.line(printsJSON ? summary.json : Array(summary.text.utf8))
+        if !printsJSON { printer.line("it can restore \(archive.availableTimes)") }
+        return .ok
     }
 
     /// What a restore of a chain would bring, including the keys that have expired since.
@@ -48,6 +72,8 @@ struct VerifyCommand: Equatable {
         let head: BackupHead
         var sum: BackupSum = BackupSum()
         var keyCount: Int = 0
+        /// Nil unless it is of an archive.
+        var windows: [ClosedRange<Timestamp>]?
 
         init(of chain: BackupChain) throws(CLIError) {
             (name, head) = (chain.name, chain.head)
@@ -76,6 +102,12 @@ struct VerifyCommand: Equatable {
             object.add("time", head.time.rfc3339)
             object.add("keys", keyCount)
             object.add("bytes", Int(clamping: sum.bytes))
+            if let windows {
+                object.addObjects("windows", windows) { window, object in
+                    object.add("from", window.lowerBound.rfc3339)
+                    object.add("through", window.upperBound.rfc3339)
+                }
+            }
             return object.closed
         }
     }

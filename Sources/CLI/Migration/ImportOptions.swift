@@ -30,9 +30,9 @@ struct ImportOptions: Equatable {
     /// The ring's database for each of the source's that gets another number.
     var moves: [Int: Int] = [:]
     private var pairs: [String] = []
-    private var passwordFile: String?
+    var passwordFile: String?
     private var sentinelPasswordFile: String?
-    private var caFile: String?
+    var caFile: String?
     private var certificateFile: String?
     private var keyFile: String?
 

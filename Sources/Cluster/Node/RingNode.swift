@@ -111,7 +111,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         onUsers(isLate)
     }
     private(set) lazy var levels: LevelGate = LevelGate(self, settings: replicatedSettings)
-    private lazy var history: HistoryKeeper = HistoryKeeper(self, records: adapter, settings: replicatedSettings, levels: levels)
+    package private(set) lazy var history: HistoryKeeper = HistoryKeeper(
+        self, records: adapter, settings: replicatedSettings, levels: levels)
     package private(set) lazy var settingsEditor: SettingsEditor = SettingsEditor(
         self, settings: replicatedSettings, levels: levels, history: history, whenDelivered: channels.whenAcknowledged)
     private(set) lazy var parameterOffer: ParameterOffer = ParameterOffer(

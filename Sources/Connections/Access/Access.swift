@@ -21,6 +21,10 @@ package final class Access {
     private(set) var hasPasswords = false
     /// Whether a default user without a password is for clients on this machine only, as in Redis's protected mode.
     package var isForLoopbackWhileOpen = false
+    /// True in a standby ring, where no user may write. Connections that wait for a write, such as BLPOP, are closed.
+    package var isReadOnly: Bool = false {
+        didSet { if isReadOnly != oldValue { reviewAll(isLate: false) } }
+    }
     /// Nil before the node has started.
     package var keeper: UserKeeper?
     package var log = DenialLog()
@@ -68,7 +72,7 @@ package final class Access {
             return connection.conversation.obey(!isKnown ? .ofEarlyGuest : book.isOpen ? .ofStranger : .ofGuest)
         }
         guests.remove(connection.place)
-        return connection.conversation.obey(isKnown ? user.rights : .ofEarlyUser)
+        return connection.conversation.obey(!isKnown ? .ofEarlyUser : isReadOnly ? Rights.readOnly(user.rights) : user.rights)
     }
 
     /// Holds a new connection until the users are known, and returns true if so. HTTP is never held, since it may be a health
@@ -113,9 +117,13 @@ package final class Access {
     package func follow(_ new: UserBook?, isKnown: Bool, isLate: Bool) {
         book = new ?? UserBook(tokenKey: book.tokenKey)
         (self.isKnown, hasUsers, hasPasswords) = (isKnown, new != nil, book.hasPasswords)
-        for connection in Array(clients.connections) where connection.isOpen { review(connection, isLate: isLate) }
+        reviewAll(isLate: isLate)
         if isKnown { release() }
         onChange()
+    }
+
+    private func reviewAll(isLate: Bool) {
+        for connection in Array(clients.connections) where connection.isOpen { review(connection, isLate: isLate) }
     }
 
     /// As in Redis, a login survives a password change and `off`. HTTP is the exception, since each request logs in.

@@ -14,7 +14,14 @@ extension RingReport {
             text.add("replicas", settings.replicas)
             text.addObjects("pins", settings.pins) { $0.write(to: &$1) }
             settings.writeParameters(to: &text)
-        case .history(let changes): text.addObjects("changes", changes) { $0.write(to: &$1) }
+        case .history(let changes, let flushes):
+            text.addObjects("changes", changes) { $0.write(to: &$1) }
+            text.addObjects("flushes", flushes) { flush, object in
+                object.add("time_ms", Int(clamping: flush.time.milliseconds))
+                object.add("command", flush.command)
+                object.add("user", flush.user)
+                object.add("address", flush.address)
+            }
         case .past(let past): past.write(to: &text)
         }
         return text.closed

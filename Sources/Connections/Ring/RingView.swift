@@ -80,6 +80,10 @@ package protocol RingView: AnyObject {
     func obstacle(toUsing level: FeatureLevel) -> String?
     /// True if some member may run 0.2.0.
     var mayHaveOlderNodes: Bool { get }
+    /// Records a FLUSHDB, FLUSHALL or SWAPDB in the log and in the ring's history.
+    func noteFlush(_ command: String, user: String, address: String)
+    /// Nil unless the ring's shards are wide.
+    func feed(after positions: [FeedPosition]) -> FeedReply?
     /// Changes the ring's settings, and calls `take` with the result.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

@@ -18,13 +18,16 @@ package final class HistoryKeeper {
     private let records: any SystemRecords
     private let settings: ReplicatedSettings
     private let levels: LevelGate
+    package let flushes: FlushLog
 
     package init(_ local: any LocalNode, records: any SystemRecords, settings: ReplicatedSettings, levels: LevelGate) {
         (self.local, self.records, self.settings, self.levels) = (local, records, settings, levels)
+        flushes = FlushLog(local, records: records)
     }
 
     /// Once a second, the leader records changes of membership, and spreads settings whose author has died.
     package func onTick(isServing: Bool, isReady: Bool) {
+        flushes.onTick()
         guard local.now >= nextCheck, records.isConfigured(RingHistory.slot) else { return }
         nextCheck = local.now + .seconds(1)
         guard isServing, records.leads(RingHistory.slot),
@@ -149,9 +152,9 @@ package final class HistoryKeeper {
 
     /// `HISTORY`.
     package func list(_ completion: @escaping (AdministrationAnswer) -> Void) {
-        read {
+        read { [unowned self] in
             switch $0 {
-            case .success((let history, _)): completion(.told(.history(history.items)))
+            case .success((let history, _)): flushes.list { completion(.told(.history(history.items, flushes: $0))) }
             case .failure(let error): completion(.refused("the ring's history cannot be read: \(error.reason)"))
             }
         }

@@ -5,7 +5,7 @@ import TorcModel
 package enum RingReport: Equatable, Sendable {
     /// Number 0 means that the ring has stored no settings, so each node uses its flags.
     case settings(RingSettings)
-    /// The ring's changes, oldest first.
-    case history([RingHistory.Item])
+    /// The ring's changes and its clients' flushes, oldest first.
+    case history([RingHistory.Item], flushes: [FlushLog.Item])
     case past(RingPast)
 }

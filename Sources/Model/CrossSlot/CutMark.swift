@@ -2,20 +2,22 @@ import TorcBase
 
 /// The entry that says which cuts a slot has passed: it has changes that come after every `Cut` up to `number`. The number only grows.
 ///
-/// Its value is on disk, do not change it: the number (8), then `forbidsSnapshot` (1).
+/// Its value is on disk, do not change it: the number (8), then `forbidsSnapshot` (1), then 1 if it `isFinal`.
 package struct CutMark: Equatable, Sendable {
     package let number: UInt64
     /// True if the other slots of the same change may lie before the cuts that this mark passes.
     package let forbidsSnapshot: Bool
+    /// True if no write can follow, since the ring is `StandbyMode.frozen`.
+    package let isFinal: Bool
 
-    package init(number: UInt64, forbidsSnapshot: Bool = false) {
-        (self.number, self.forbidsSnapshot) = (number, forbidsSnapshot)
+    package init(number: UInt64, forbidsSnapshot: Bool = false, isFinal: Bool = false) {
+        (self.number, self.forbidsSnapshot, self.isFinal) = (number, forbidsSnapshot, isFinal)
     }
 
     package init?(_ value: some Collection<UInt8>) {
         var reader: ByteReader = ByteReader(Array(value))
         guard let number = try? reader.readUInt64(), let forbidsSnapshot = try? reader.readBool() else { return nil }
-        self.init(number: number, forbidsSnapshot: forbidsSnapshot)
+        self.init(number: number, forbidsSnapshot: forbidsSnapshot, isFinal: !reader.isAtEnd)
     }
 
     package static func name(in slot: Slot) -> [UInt8] { Space.cutMark.name(of: [], in: slot) }
@@ -23,5 +25,6 @@ package struct CutMark: Equatable, Sendable {
     package func write(to writer: inout ByteWriter) {
         writer.write(number)
         writer.write(forbidsSnapshot)
+        if isFinal { writer.write(true) }
     }
 }

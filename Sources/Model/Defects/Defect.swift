@@ -171,6 +171,11 @@ package enum Defect: String, CaseIterable, Sendable {
     case readShardsUnmarked = "read-shards-unmarked"
     case reopenForgottenCuts = "reopen-forgotten-cuts"
 
+    // The change feed
+    case markFeedAmidLocks = "mark-feed-amid-locks"
+    case feedAcrossHoles = "feed-across-holes"
+    case endFeedAtOwnPosition = "end-feed-at-own-position"
+
     // Key locks
     case servePastKeyLocks = "serve-past-key-locks"
     case runPastKeyLocks = "run-past-key-locks"

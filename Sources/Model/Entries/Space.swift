@@ -40,6 +40,10 @@ package enum Space: UInt8, Sendable {
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
 
+    /// The payload of FUNCTION DUMP, and its SHA-1. Both are missing if there is no library.
+    package static let functionsName: [UInt8] = scripts.name(of: Array("functions".utf8), in: scriptSlot)
+    package static let functionsSHAName: [UInt8] = scripts.name(of: Array("functions-sha".utf8), in: scriptSlot)
+
     /// Whether a name in `scripts` is that of a script's text.
     package static func isScript(_ name: some Collection<UInt8>) -> Bool { name.count == prefixBytes + Script.shaBytes }
 

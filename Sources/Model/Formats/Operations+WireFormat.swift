@@ -20,6 +20,7 @@ extension Operation: WireFormat {
             writer.write(UInt8(7))
             writer.write(step)
         case .crossSlot(let step): writer.write(kind: 8, step)
+        case .mirror(let write): writer.write(kind: 9, write)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -35,6 +36,7 @@ extension Operation: WireFormat {
         case 6: self = .procedure(try reader.read())
         case 7: self = .relocation(try reader.read())
         case 8: self = .crossSlot(try reader.read())
+        case 9: self = .mirror(try reader.read())
         default: throw .invalid("operation")
         }
     }

@@ -9,7 +9,7 @@ extension Parameter {
         case maxmemory = 1, policy = 2, samples = 3, lfuLogFactor = 4, lfuDecayTime = 5, scriptTimeLimit = 6, durability = 7
         case idleTimeout = 8, keepAlive = 9, clusterCommands = 10
         case slowLogThreshold = 11, slowLogLength = 12, latencyThreshold = 13, aclLogLength = 14, trackedKeysMax = 15
-        case pipelineOrder = 16
+        case pipelineOrder = 16, standby = 17
 
         package static let ofRing: [Name] = allCases.filter { $0.spec.scope != .database }
         package static let ofDatabase: [Name] = allCases.filter { [.database, .ringAndDatabase].contains($0.spec.scope) }
@@ -41,6 +41,7 @@ extension Parameter {
             case .aclLogLength: Spec("acllog-max-len", .count64, 128, .ringOrMemory, .six, "ACL LOG entries per node")
             case .trackedKeysMax: Spec("tracking-table-max-keys", .count64, 1_000_000, .ringOrMemory, .six, "keys per node")
             case .pipelineOrder: Spec("pipeline-order", .pipelineOrder, 0, .ring, .six, "which commands keep their order")
+            case .standby: Spec("standby", .standby, 0, .ring, .six, "whether the ring refuses writes; torc STANDBY sets it")
             }
         }
     }
@@ -92,5 +93,6 @@ extension ParameterType {
     fileprivate static let policy: ParameterType = .choice(EvictionPolicy.allCases.map(\.name))
     fileprivate static let durability: ParameterType = .choice(Durability.allCases.map(\.name))
     fileprivate static let pipelineOrder: ParameterType = .choice(PipelineOrder.allCases.map(\.rawValue))
+    fileprivate static let standby: ParameterType = .choice(StandbyMode.allCases.map(\.rawValue))
     fileprivate static let clusterCommands: ParameterType = .choice(ClusterCommands.allCases.map(\.rawValue))
 }

@@ -25,6 +25,7 @@ package struct Parameters: Equatable, Sendable {
     package private(set) var scriptTimeLimitMilliseconds: UInt64 = Parameter.Name.scriptTimeLimit.spec.defaultValue
     package private(set) var clusterCommands: ClusterCommands = .auto
     package private(set) var hasAsyncDatabases: Bool = false
+    package private(set) var standby: StandbyMode = .no
     /// By number.
     private var databases: [OfDatabase] = Array(repeating: OfDatabase(), count: Database.count)
 
@@ -35,6 +36,8 @@ package struct Parameters: Equatable, Sendable {
         resolve()
     }
 
+    /// True if clients may not write.
+    package var isStandby: Bool { standby != .no }
     package var pipelineOrder: PipelineOrder { PipelineOrder(number: value(of: .pipelineOrder)) }
 
     package subscript(database: Database) -> OfDatabase { databases[Int(database.number)] }
@@ -71,6 +74,7 @@ package struct Parameters: Equatable, Sendable {
     }
 
     private mutating func resolve() {
+        standby = StandbyMode(number: value(of: .standby))
         maxmemory = value(of: .maxmemory)
         policy = EvictionPolicy(rawValue: UInt8(clamping: value(of: .policy))) ?? .noEviction
         samples = Int(clamping: value(of: .samples))

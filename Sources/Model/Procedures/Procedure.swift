@@ -23,6 +23,11 @@ package struct Procedure: Equatable, Sendable {
     package var scripts: [Script?] = []
     /// What its scripts may do (`Rights.bytes`); nil: everything.
     package var rights: [UInt8]?
+    /// A line of `rights` that lets no script write. 0.2.0 takes it for a selector that allows nothing.
+    package static let readOnlyRight: [UInt8] = Array("readonly".utf8)
+    package var isOfReadOnlyClient: Bool {
+        rights?.split(separator: UInt8(ascii: "\n")).contains(Self.readOnlyRight[...]) == true
+    }
     package static let rightsBytesMax = 64 * 1024
     /// All must be met, or nothing is done: the answer is `aborted` at the first that is not. Their actions are `read`.
     package var expectations: [KeyedWrite] = []

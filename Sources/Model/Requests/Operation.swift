@@ -9,11 +9,12 @@ package enum Operation: Equatable, Sendable {
     indirect case procedure(Procedure)
     indirect case relocation(RelocationStep)
     indirect case crossSlot(CrossSlotStep)
+    indirect case mirror(MirrorWrite)
 
     package var isWrite: Bool {
         switch self {
         case .get, .query: false
-        case .write, .batch: true
+        case .write, .batch, .mirror: true
         case .procedure(let procedure): procedure.isWrite
         case .relocation(let step): step.isWrite
         case .crossSlot(let step): step.isWrite
@@ -23,7 +24,7 @@ package enum Operation: Equatable, Sendable {
     /// Whether all its keys are of `slot`.
     package func isOf(_ slot: Slot) -> Bool {
         switch self {
-        case .get, .write: true
+        case .get, .write, .mirror: true
         case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
         case .procedure(let procedure):
@@ -41,7 +42,7 @@ extension Operation {
         func isHeld(_ name: [UInt8]) -> Bool { Space(of: name, in: anchor) == nil && slots.contains(Slot(key: name)) }
         func isHeld(_ item: KeyedWrite) -> Bool { item.isOf(anchor) || isHeld(item.key) }
         switch self {
-        case .get, .write, .query, .relocation, .crossSlot: return isOf(anchor)
+        case .get, .write, .query, .relocation, .crossSlot, .mirror: return isOf(anchor)
         case .procedure(let procedure):
             return procedure.database.slot ?? anchor == anchor && procedure.expectations.allSatisfy(isHeld)
         case .batch(let items): return items.allSatisfy(isHeld)
@@ -54,7 +55,7 @@ extension Operation {
     package var isStep: Bool {
         switch self {
         case .relocation, .crossSlot: true
-        case .get, .query, .write, .batch, .procedure: false
+        case .get, .query, .write, .batch, .procedure, .mirror: false
         }
     }
 }
@@ -90,7 +91,7 @@ extension Operation {
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): return keys.contains { OwnEntry.isName($0) }
         case .relocation(.whole(.move(let source, let target))), .relocation(.whole(.copy(let source, let target, _))):
             return OwnEntry.isName(source.name) || OwnEntry.isName(target.name)
-        case .get, .write, .query, .relocation, .crossSlot: return false
+        case .get, .write, .query, .relocation, .crossSlot, .mirror: return false
         }
     }
 }

@@ -121,7 +121,7 @@ package enum AdminOperation: Equatable, Sendable {
         [historyHelp, changesHelp, recoveryHelp].flatMap { $0.split(separator: "\n") }.map { String($0.prefix { $0 != " " }) })
 
     package static let historyHelp: String = """
-        HISTORY                      lists the changes of nodes and settings
+        HISTORY                      lists the changes of nodes and settings, and who has sent FLUSHDB, FLUSHALL or SWAPDB
         QUERY n                      shows the ring after change n; -1: after the latest
         """
 

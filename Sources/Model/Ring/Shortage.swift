@@ -16,6 +16,7 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
         case .get, .query, .relocation, .crossSlot: false
         case .procedure(let procedure): procedure.need == .room
         case .write(let write): forbids(write)
+        case .mirror(let write): write.changes.contains { $0.action != .delete }
         case .batch(let items): items.contains { forbids($0.write) }
         }
     }

@@ -165,6 +165,7 @@ struct HTTPMessageDraft {
         switch String(decoding: message.target.prefix { $0 != UInt8(ascii: "?") }, as: UTF8.self) {
         // A list of entries has room for any one of them.
         case HTTPNodeRequest.entriesPath, HTTPPagesRequest.path: bodyBytesMax += Limits.nameBytesMax + EntryRun.headBytesMax
+        case HTTPStandbyRequest.changesPath: bodyBytesMax += Limits.nameBytesMax + 1_024
         // As much as an object of the JSON protocol.
         case "/command": bodyBytesMax = 6 * bodyBytesMax + 1_024
         default: break

@@ -24,15 +24,22 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case entries(EntryRun, slot: Slot? = nil)
     /// The same for collections that have pages.
     case pages(HTTPPagesRequest)
+    /// Says that a backup or the archive holds the ring as it was at that time.
+    case note(RingNote, Timestamp)
+    /// What follows these positions in the change feed.
+    case feed([FeedPosition])
+    case standby(HTTPStandbyRequest)
     case admin(AdminOperation)
 
     package static let entriesPath = "/cluster/entries"
+    package static let feedPath: String = "/cluster/feed"
+    package static let backupsPath: String = "/cluster/backups"
 
     package var isChange: Bool {
         switch self {
-        case .admin(.repair), .entries, .pages: true
+        case .admin(.repair), .entries, .pages, .note, .standby: true
         case .admin(let operation): operation.effect == .write
-        case .life, .health, .status, .metrics, .ring, .events, .explain, .slots, .cut: false
+        case .life, .health, .status, .metrics, .ring, .events, .explain, .slots, .cut, .feed: false
         }
     }
 }
@@ -61,6 +68,22 @@ extension HTTPNodeRequest {
         case HTTPPagesRequest.path, HTTPPagesRequest.idsPath:
             try message.mustPost()
             self = .pages(try HTTPPagesRequest(message, path: path, target))
+        case Self.feedPath:
+            try message.mustPost()
+            var reader: ByteReader = ByteReader(message.body)
+            guard let positions: [FeedPosition] = try? reader.readArray(elementBytesMin: FeedPosition.wireBytes),
+                reader.isAtEnd, positions.count <= Slot.count
+            else { throw HTTPFault(.badRequest, "the body is no list of positions in the feed") }
+            self = .feed(positions)
+        case Self.backupsPath:
+            try message.mustPost()
+            let query: HTTPQuery = try HTTPQuery(target, known: ["time_ms", "archive"])
+            let time: UInt64 = try query.integer("time_ms", or: 0)
+            guard time > 0 else { throw HTTPFault(.badRequest, "time_ms must be the backup's time, in milliseconds since 1970") }
+            self = .note(try query.flag("archive") ? .archive : .backup, Timestamp(milliseconds: time))
+        case _ where path.hasPrefix(HTTPStandbyRequest.statePath):
+            guard let request = try HTTPStandbyRequest(message, path: path) else { return nil }
+            self = .standby(request)
         case Self.entriesPath:
             try message.mustPost()
             self = try Self.entries(message.body, try HTTPQuery(target, known: ["slot"]))

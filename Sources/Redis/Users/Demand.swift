@@ -9,6 +9,8 @@ package enum Demand: Equatable, Sendable {
     case login
     case command(RESPCommand)
     case backup, restoration
+    /// Writing any key of a standby, where the commands that write are denied to all.
+    case mirroring
 
     static let status = Demand("cluster", Array("info".utf8))
     static let administration = Demand("config", Array("set".utf8))
@@ -56,7 +58,9 @@ package enum Demand: Equatable, Sendable {
         case .metrics: [Demand("info")]
         case .status, .ring, .events: [.status]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
-        case .slots, .cut: [.backup] + ofAllDatabases
+        case .slots, .cut, .note: [.backup] + ofAllDatabases
+        case .feed: [Demand("sync")] + ofSnapshot
+        case .standby: [.administration, .mirroring] + ofSnapshot
         case .entries, .pages: [.restoration] + ofAllDatabases
         case .admin(.plan): [.administration]
         case .admin(let operation): [operation.effect == .status ? .status : .administration]
@@ -73,7 +77,7 @@ package enum Demand: Equatable, Sendable {
         case .write(let write): all(of: write, on: key)
         case .batch(let items): items.flatMap { all(of: $0.write, on: $0.key) }
         // Neither protocol has a form for these.
-        case .query, .procedure, .relocation, .crossSlot: [.backup, .restoration]
+        case .query, .procedure, .relocation, .crossSlot, .mirror: [.backup, .restoration]
         }
     }
 

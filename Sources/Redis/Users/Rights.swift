@@ -14,11 +14,11 @@ package final class Rights: Sendable {
 
     /// Starts the line with the user's name. No rule starts with it.
     private static let userMark: UInt8 = UInt8(ascii: "=")
-    /// A line of `bytes`. 0.2.0 takes it for a selector that allows nothing.
-    private static let readOnlyMark: [UInt8] = Array("readonly".utf8)
+    private static let readOnlyMark: [UInt8] = Procedure.readOnlyRight
     private static let allButWrites: Rights? = readOnly(Rights(bytes: Array("~* &* +@all".utf8)))
 
     private static let placeOfGet = CommandTable.find(ArraySlice("get".utf8))?.place ?? 0
+    private static let placeOfReplconf: Int = CommandTable.find(ArraySlice("replconf".utf8))?.place ?? 0
     private static let placeOfPublish = CommandTable.find(ArraySlice("publish".utf8))?.place ?? 0
 
     let selectors: [RuleSelector]
@@ -31,7 +31,7 @@ package final class Rights: Sendable {
     /// As a procedure carries them. Earlier releases read the user's line as a selector that allows nothing.
     package let bytesWithUser: [UInt8]
     package let mayPublishAnywhere: Bool
-    /// True on the read-only port. No selector allows a write there, and the refusal is a replica's.
+    /// True on the read-only port, and in a standby. No selector allows a write there, and the refusal is a replica's.
     package let isReadOnly: Bool
 
     init(_ selectors: [RuleSelector], user: [UInt8] = [], refusal: Denial.Reason? = nil, isReadOnly: Bool = false) {
@@ -135,6 +135,7 @@ package final class Rights: Sendable {
         case .command(let command): denial(of: command, in: database)
         case .backup: denial(of: "dump", at: CommandSet.placeOfDump, forAllKeys: .read)
         case .restoration: denial(of: "restore", at: CommandSet.placeOfRestore, forAllKeys: .write)
+        case .mirroring: denial(of: "replconf", at: Self.placeOfReplconf, forAllKeys: .write)
         }
     }
 

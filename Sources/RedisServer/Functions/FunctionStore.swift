@@ -13,9 +13,9 @@ final class FunctionStore {
     typealias Failure = (Outcome) -> Void
 
     /// Its value is `FunctionSet.payload`.
-    private static let payloadName: [UInt8] = Space.scripts.name(of: Array("functions".utf8), in: Space.scriptSlot)
+    private static let payloadName: [UInt8] = Space.functionsName
     /// Its value is `FunctionSet.sha`, by which a node checks its own copy with a short read.
-    private static let shaName: [UInt8] = Space.scripts.name(of: Array("functions-sha".utf8), in: Space.scriptSlot)
+    private static let shaName: [UInt8] = Space.functionsSHAName
 
     /// The libraries as this node saw them last. They run only after the ring has confirmed them.
     private(set) var latest: FunctionSet = FunctionSet()

@@ -165,7 +165,7 @@ package final class Reshaper: ReplicationPart {
 
 extension Configuration {
     /// Where the log of `old` ends, if this configuration follows its epoch directly.
-    func end(of old: Replica) -> Version? {
+    package func end(of old: Replica) -> Version? {
         guard parts.isEmpty else { return parts.first { $0.shard == old.shard && $0.epoch == old.epoch }?.end }
         return predecessor == old.epoch && shard.map({ old.holds($0.firstSlot) }) == true ? base : nil
     }

@@ -16,6 +16,7 @@ extension TorcNode {
             if ringNode.layout == .auto { rememberAutomaticSharding() }
             redis.onSettings(ringParameters, in: ringNode.layout, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
             followKeyEvents()
+            clients.access.isReadOnly = ringParameters.isStandby
         }
     }
 

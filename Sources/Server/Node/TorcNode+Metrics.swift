@@ -2,6 +2,7 @@ import TorcBase
 import TorcControl
 import TorcCoordination
 import TorcMembership
+import TorcModel
 import TorcReplication
 import TorcStorage
 
@@ -16,6 +17,11 @@ extension TorcNode {
         measureCopies(&text)
         measureReach(&text)
         measureDatabases(&text)
+        let time: Timestamp = time
+        notes.refresh()
+        notes.report(at: time).measure(&text)
+        text.add(
+            "torc_feed_backlog_bytes", .gauge, "Memory of the entries kept for followers.", ringNode.service.feed.backlogBytes)
         trust.measure(&text)
         if let counters = ringNode.membership?.counters { measure(counters, &text) }
         text.add(

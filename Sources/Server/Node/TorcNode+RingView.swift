@@ -1,5 +1,6 @@
 import TorcConnections
 import TorcControl
+import TorcCoordination
 import TorcModel
 import TorcRedis
 import TorcReplication
@@ -87,6 +88,20 @@ extension TorcNode: RingView {
 
     func averageTTL(of database: Database) -> UInt64 { ringNode.service.keyQueries.averageTTL(of: database) }
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
+
+    func noteFlush(_ command: String, user: String, address: String) {
+        let item: FlushLog.Item = FlushLog.Item(time: time, command: command, user: user, address: address)
+        log.unrecorded.info("\(user) at \(address) sends \(command)")
+        ringNode.history.flushes.add(item)
+    }
+
+    func feed(after positions: [FeedPosition]) -> FeedReply? {
+        _ = now
+        guard let ring = ringNode.ringID, ringNode.layout.hasWideShards, ringNode.replicator.areAllShardsWide else { return nil }
+        var reply: FeedReply = ringNode.service.feed.reply(to: positions)
+        (reply.ring, reply.nodes) = (ring.description, nodes.filter { $0.status != .down }.map(\.address))
+        return reply
+    }
 
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void) {
         _ = now

@@ -11,6 +11,7 @@ extension TorcNode: NodeDesk {
 
     func requestStatus(token: UInt64) {
         guard isInRing(for: token), let ringID = ringNode.ringID else { return }
+        notes.refresh()
         ringNode.surveys.requestStatuses { [unowned self] in
             var report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
             if ringNode.layout.hasWideShards { report.shards = ringNode.replicator.configurations.shards.count }
@@ -18,6 +19,7 @@ extension TorcNode: NodeDesk {
             report.databases = DatabaseReport.all(from: $0.values, ringParameters, clients.layout) {
                 configuration(of: $0)?.primary.node
             }
+            report.protection = notes.report(at: time)
             summarize(&report)
             report.machineWarning = Machines.warning(
                 about: report.nodes, slotCounts: ringNode.slotCountsByMembers, replicas: ringNode.replicas)

@@ -42,6 +42,7 @@ final class TorcNode {
     private(set) lazy var ringNode = makeRingNode()
     private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
     private(set) lazy var acceptor = makeAcceptor()
+    private(set) lazy var notes: RingNotes = RingNotes(ringNode)
     private(set) lazy var topology: SentinelTopology = SentinelTopology(
         of: self, names: options.sentinel.names, downAfter: options.failoverAfter)
     private(set) lazy var secretDesk = SecretDesk(self)
@@ -135,6 +136,8 @@ final class TorcNode {
             settings.serving.snapshotBytesMax = store.memoryBytesMax / 4
             if options.backlogBytes == nil { settings.replication.largeBacklogBytesMax = store.memoryBytesMax / 8 }
         }
+        settings.serving.feedBytesMax = settings.replication.backlogBytesMax
+        settings.serving.feedBurstBytesMax = settings.replication.largeBacklogBytesMax
         settings.place = identity.place
         settings.replication.takeDefectFromEnvironment()
         return settings

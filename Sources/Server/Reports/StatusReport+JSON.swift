@@ -12,6 +12,7 @@ extension StatusReport {
             object.add("nodes", nodes.count)
             if let shards { object.add("shards", shards) }
             if let leader { object.add("leader", leader.text) }
+            protection.write(to: &object)
         }
         text.addObjects("nodes", nodes, write)
         text.addObjects("waiting", itemsOfAllNodes(\.waiting)) { waiting, object in

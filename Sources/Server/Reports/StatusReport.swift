@@ -25,6 +25,7 @@ struct StatusReport {
     var shards: Int?
     /// Nil unless the ring is one shard.
     var leader: NodeID?
+    var protection: RingNotes.Report = RingNotes.Report()
     var summary: String?
     var machineWarning: String?
     var databases: [DatabaseReport] = []

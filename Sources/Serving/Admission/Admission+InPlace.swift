@@ -81,9 +81,9 @@ extension Admission {
             && !replica.keepsLog(at: now) && !replica.isWide && !backupCuts.hasSnapshot(of: slot)
     }
 
-    /// Whether every member has room for more data, and this node may write.
+    /// Whether every member has room for more data, and this node may write for clients.
     @inline(__always)
     func takesData(_ replica: Replica) -> Bool {
-        replicator.acceptsAllData || failure == nil && replicator.capacity.hasSpace(in: replica)
+        !isStandby && (replicator.acceptsAllData || failure == nil && replicator.capacity.hasSpace(in: replica))
     }
 }

@@ -24,6 +24,7 @@ extension Admission {
         if let fetch = request.operation.fetch, let span = fetch.span, !fetch.isBrief {
             return [slot] + lockTable.lockedSlots(of: replica).filter { span.indices.contains($0.index) }
         }
+        if case .mirror = request.operation { return lockTable.lockedSlots(of: replica) }
         guard replica.spansRing else { return [slot] }
         let databases: [Database?] =
             switch request.operation {
@@ -35,7 +36,7 @@ extension Admission {
             case .query(.holders), .query(.openCut), .query(.closeCut): []
             case .query(.keys), .query(.randomKey): [.zero]
             case .query(.names): [Database(in: slot)]
-            case .query, .relocation, .crossSlot: [.zero, Database(in: slot)]
+            case .query, .relocation, .crossSlot, .mirror: [.zero, Database(in: slot)]
             }
         return (databases + [awaited?.database]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
     }
@@ -58,7 +59,7 @@ extension Admission {
         case .procedure(let procedure):
             return procedure.isWrite && (lacksSpace(request, replica) || isStuck(replica)) || executor.isTurnLong()
         case .crossSlot(.bundle(let step)): return step.isWrite && lacksSpace(request, replica)
-        case .write, .batch: return lacksSpace(request, replica)
+        case .write, .batch, .mirror: return lacksSpace(request, replica)
         default: return false
         }
     }

@@ -26,6 +26,8 @@ package final class Admission: ServingPart {
 
     let queue: WaitQueue
     let lockTable: LockTable
+    /// A copy of the setting, for the paths that every write takes.
+    var isStandby: Bool = false
     /// Parked requests that were refused because the disk was too slow.
     package private(set) var parkedRefusals: UInt64 = 0
     /// The shards in which a request waits for its turn.

@@ -154,7 +154,7 @@ final class KeyLocks: ServingPart {
         case .get, .write: claim([request.key])
         case .batch(let items): claim(items.map(\.key))
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): claim(keys)
-        case .query, .procedure, .relocation, .crossSlot: nil
+        case .query, .procedure, .relocation, .crossSlot, .mirror: nil
         }
     }
 

@@ -142,7 +142,7 @@ package final class Parking: ServingPart {
             return (executor.runner?.declaredKeys(of: procedure, in: service.layout) ?? []).map { key, database in
                 RecordKey(slot: replica.spansRing ? database.slot(of: key) : request.slot, name: database.name(of: key))
             }.filter { replica.holds($0.slot) }
-        case .procedure, .query, .batch, .relocation, .crossSlot: return []
+        case .procedure, .query, .batch, .relocation, .crossSlot, .mirror: return []
         }
     }
 

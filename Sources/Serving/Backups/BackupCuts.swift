@@ -9,7 +9,11 @@ import TorcWire
 /// Invariant: once a slot has been read at a cut, or is marked with it, every transaction that reserves the slot comes after that cut, and
 /// marks all its slots so.
 final class BackupCuts: ServingPart {
-    private var cuts: Cuts { didSet { replicator.reportsEntries = cuts.isAnyOpen } }
+    private var cuts: Cuts { didSet { replicator.reportsEntries = areMarksRead } }
+    /// True while the change feed has a follower, for which every cut counts as open.
+    var isFollowed: Bool = false { didSet { replicator.reportsEntries = areMarksRead } }
+
+    private var areMarksRead: Bool { cuts.isAnyOpen || isFollowed }
 
     var snapshotBytes: Int { cuts.bytes }
 
@@ -69,7 +73,7 @@ final class BackupCuts: ServingPart {
     }
 
     /// Peers hear of every rise. Otherwise a relocation's slots could get different marks, and a later cut fall between them.
-    private func raiseLatestCut(to number: UInt64) {
+    func raiseLatestCut(to number: UInt64) {
         guard number > cuts.latest else { return }
         cuts.latest = number
         broadcast([])
@@ -101,7 +105,7 @@ final class BackupCuts: ServingPart {
     }
 
     /// The shard's mark after all writes in the log.
-    private func latestMark(of replica: Replica) -> UInt64 {
+    func latestMark(of replica: Replica) -> UInt64 {
         keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }?.number
             ?? 0
     }
@@ -124,7 +128,7 @@ final class BackupCuts: ServingPart {
     }
 
     func holdsBack(cut: UInt64, _ replica: Replica) -> Bool {
-        cuts.isAnyOpen && cut > 0 && cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
+        areMarksRead && cut > 0 && cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
             && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
     }
 
@@ -204,6 +208,7 @@ extension BackupCuts {
     /// - Parameter previous: the version that the table has.
     @inline(never)
     func keepOriginals(changedBy entry: LogEntry, after previous: Version, in replica: Replica) {
+        guard cuts.isAnyOpen else { return }
         let slot: Slot = replica.firstSlot
         let mayMark: Bool = entry.keyCount > 1 || replica.isWide
         let mark: CutMark? = mayMark ? entry.entry(of: CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) } : nil

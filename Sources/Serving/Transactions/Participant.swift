@@ -49,6 +49,7 @@ final class Participant: ServingPart {
         guard failure == nil else { return .unavailable(responder.failureReason) }
         guard !integrity.stopIfCorrupt(replica) else { return .refused(.interrupted) }
         let held: Reservation = known ?? reservations.reserve(slot, of: replica, for: fetch, from: origin)
+        held.isBrief = fetch.isBrief
         held.onFetch(runsScript: fetch.runsScript, at: now)
         if replica.isWide, fetch.span == nil || fetch.isBrief || !has(.listUnlocked) {
             held.lock(fetch.lockedKeys(in: slot), isShared: fetch.isShared)

@@ -20,6 +20,8 @@ final class Reservation {
     private(set) var isPrepared: Bool = false
     /// True once its coordinator has said that the transaction has much work to do.
     private(set) var isLong: Bool = false
+    /// True for a span that holds its shard while a backup opens its cut.
+    var isBrief: Bool = false
     private(set) var runsScript: Bool = false
     /// True if others may read its keys.
     private(set) var isShared: Bool = false

@@ -144,7 +144,7 @@ final class SettingsTests: XCTestCase {
 
     /// What HISTORY says, without numbers and times.
     private func history(_ host: TestHost) -> [String] {
-        guard case .told(.history(let changes)) = administer("HISTORY", at: host) else { return ["refused"] }
+        guard case .told(.history(let changes, _)) = administer("HISTORY", at: host) else { return ["refused"] }
         return changes.map(\.words)
     }
 

@@ -100,6 +100,10 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isOneShard })
                 continue
             }
+            if kind == .feed {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && !$0.settings.hasFollower }, "it needs wide shards")
+                continue
+            }
             if kind == .reshape {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.reshapes })
                 continue
@@ -127,7 +131,7 @@ final class PlanTests: XCTestCase {
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged, .shard, .reshape:
+            .across, .aged, .shard, .reshape, .feed:
             []
         case .convert: ["convert"]
         case .degrade: ["stallDisk", "slowWay", "pause", "fillDisk", "losePackets", "loseLargePackets", "drain"]

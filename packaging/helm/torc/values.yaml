@@ -77,6 +77,19 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
+# `torc archive`, which lets you restore any second. It runs if there is a destination.
+archive:
+  # s3://bucket/prefix, or a folder under /archive on existingClaim.
+  destination: ""
+  existingClaim: ""
+  # Such as [-keep, 7d, -skip, "1"].
+  flags: []
+  # A Secret with the variables for S3, and one with the encryption key under "key".
+  envSecret: ""
+  keySecret: ""
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+
 # The sidecar for application pods.
 gateway:
   port: 6379

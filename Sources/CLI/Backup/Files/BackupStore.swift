@@ -53,7 +53,11 @@ final class BackupStore {
     }
 
     func reader(of source: any ByteSource) throws(CLIError) -> BackupReader {
-        try BackupReader(source.name, read: try DecryptingSource(from: source, with: keys).read)
+        try BackupReader(source.name, read: content(of: source).read)
+    }
+
+    func content(of source: any ByteSource) throws(CLIError) -> DecryptingSource {
+        try DecryptingSource(from: source, with: keys)
     }
 
     /// Reads all of one file, without the older ones that it may need.

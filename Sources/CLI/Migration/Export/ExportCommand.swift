@@ -8,6 +8,12 @@ struct ExportOptions: Equatable {
     var path: String = ""
     var dialect: RDBFileWriter.Dialect = .redis
     var bytesPerSecond: Int = 0
+    /// Set if the keys go to a running server.
+    var target: SourceURL?
+    /// How to log in there.
+    var login: ImportOptions = ImportOptions()
+    var follows: Bool = false
+    var flushes: Bool = false
 
     /// - Returns: nil if the help is wanted.
     static func read(_ words: [[UInt8]]) throws(UsageError) -> ExportOptions? {
@@ -16,10 +22,18 @@ struct ExportOptions: Equatable {
             flags: [
                 .value("for", "redis|valkey", \.dialect, .name, "which of them is to load hash fields that expire"),
                 .value("rate", "BYTES", \.bytesPerSecond, .bytes, "in a second at most"),
+                .toggle("follow", \.follows, "FILE is the URL of a server, which is kept up to date"),
+                .toggle("flush", \.flushes, "first empties that server"),
+                .value("target-password-file", "FILE", \.login.passwordFile, .text, "has that server's password"),
+                .value("target-tls-ca", "FILE", \.login.caFile, .text, "the authorities to trust"),
             ])
         guard case (var options, let operands)? = try set.read(words, of: "EXPORT", into: ExportOptions()) else { return nil }
         guard operands.count == 1, !operands[0].isEmpty else { throw UsageError("EXPORT takes one file, or -; HELP EXPORT") }
-        options.path = operands[0]
+        (options.path, options.target) = (operands[0], try SourceURL(operands[0]))
+        guard options.target != nil || !options.follows && !options.flushes else {
+            throw UsageError("-follow and -flush are for a running server: EXPORT redis://host:port -follow")
+        }
+        guard options.target?.database == nil else { throw UsageError("the URL takes no database; torc -database N exports one") }
         return options
     }
 }

@@ -27,6 +27,8 @@ final class TwoPhaseCommit {
     private var writes: [KeyChange.Write] = []
     /// Those that this node publishes, because the leaders would do so in any order.
     private var events: [NameEvent] = []
+    /// The highest cut that this node knew when the commit began. Cuts may have passed since the keys were fetched.
+    private var latestCut: UInt64 = 0
 
     init(
         of requests: [CrossSlotRequest], under locks: HeldLocks, at coordinator: Coordinator, onDecided: @escaping () -> Void,
@@ -46,8 +48,10 @@ final class TwoPhaseCommit {
         locks.home = name != nil ? requests[0].slot : plan.effects.keys.min()
         let home: SlotLock.ID? = locks.home.flatMap(locks.id)
         if home != nil { coordinator.lockRecovery.forgetFinished() }
-        if coordinator.service.layout == .auto, plan.effects.count > 1 { events = plan.events }
-        if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = withoutOwnEvents(effects) }
+        if coordinator.service.layout == .auto, plan.effects.count > 1 {
+            (events, latestCut) = (plan.events, coordinator.bundles.latestCut)
+        }
+        if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = forLeader(effects) }
         let steps: StepSender = StepSender(coordinator)
         for span in exchange(&locks.spans, with: []) { validate(span, by: steps) }
         for (slot, lock) in locks.slots.sorted(by: { $0.key > $1.key }) {
@@ -88,16 +92,17 @@ final class TwoPhaseCommit {
         if id != home { others.append(id) }
         if pieces[0].isStaged { stagedSlots.append(id.slot) }
         for piece in pieces {
-            let step: CrossSlotStep = .prepare(id.version, home: home, withoutOwnEvents(piece))
+            let step: CrossSlotStep = .prepare(id.version, home: home, forLeader(piece))
             steps.add(.crossSlot(step), to: id.slot, bytes: piece.bytes) { [self] in
                 if case .written = $0 {} else { failure.note($0, of: steps) }
             }
         }
     }
 
-    private func withoutOwnEvents(_ effects: SlotEffects) -> SlotEffects {
+    private func forLeader(_ effects: SlotEffects) -> SlotEffects {
         var effects: SlotEffects = effects
         if !events.isEmpty { effects.events = [] }
+        effects.cut = max(effects.cut, latestCut)
         return effects
     }
 

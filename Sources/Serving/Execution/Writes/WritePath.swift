@@ -116,6 +116,7 @@ package final class WritePath: ServingPart {
     {
         switch operation {
         case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
+        case .mirror(let write): return service.mirror.compute(write, in: slot, version, replica)
         case .relocation(let step): return slotLocks.compute(step, in: slot, version, replica)
         case .batch(let items) where has(.ignoreExpectations) && items.contains { $0.write.condition != .any }:
             let unconditional: [KeyedWrite] = items.map {
@@ -143,6 +144,7 @@ package final class WritePath: ServingPart {
         if case .crossSlot(let step) = request.operation, participant.isStale(step, in: request.slot, replica) {
             return .refused(.interrupted)
         }
+        if let refusal = service.mirror.refusal(of: request, replica) { return refusal }
         if let reason = memory.shortage(in: replica, for: request.operation) { return .full(reason) }
         if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
             return .full(reason)

@@ -121,9 +121,11 @@ package final class Expirer: ServingPart {
         }
     }
 
-    /// Whether either of the slot's databases is free.
+    /// Whether either of the slot's databases is free. A standby leaves expiry to its source, which may yet extend a TTL.
     private func admitsExpiry(in slot: Slot) -> Bool {
-        admission.admitsUpkeep(of: .zero, in: slot) || Database(in: slot).map { admission.admitsUpkeep(of: $0, in: slot) } == true
+        guard !admission.isStandby else { return false }
+        return admission.admitsUpkeep(of: .zero, in: slot)
+            || Database(in: slot).map { admission.admitsUpkeep(of: $0, in: slot) } == true
     }
 
     private func noticeExpired(in slot: Slot) {

@@ -77,4 +77,6 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case convert
     /// A node is half broken for some seconds, and the others look for such nodes.
     case degrade
+    /// A follower reads the change feed, if the ring has wide shards.
+    case feed
 }

@@ -11,7 +11,7 @@ struct PlanMaker {
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
         (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100), (.across, 150),
-        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120), (.degrade, 250),
+        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120), (.degrade, 250), (.feed, 400),
     ]
 
     private let request: PlanRequest
@@ -97,10 +97,13 @@ struct PlanMaker {
         settings.converts = kinds.contains(.convert) && !settings.isOneShard
         settings.reshapes = kinds.contains(.reshape) && !settings.isOneShard || settings.converts
         if settings.reshapes { settings.replication.mergeAfter = .milliseconds([0, 200, 2_000][Int(request.seed % 3)]) }
+        settings.hasFollower = kinds.contains(.feed) && (settings.isOneShard || settings.reshapes)
         settings.watchesHealth = kinds.contains(.degrade)
         settings.hasFlushes = kinds.contains(.flush)
         settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
         settings.serving.garbagePagesMax = 2
+        settings.serving.feedLease = .seconds(10)
+        if request.seed % 5 == 0 { (settings.serving.feedBytesMax, settings.serving.feedBurstBytesMax) = (20_000, 20_000) }
         // The workloads' values are short.
         (settings.serving.alwaysUsesLevelSix, settings.serving.patchBytesMin) = (request.seed % 4 < 2, 1)
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100

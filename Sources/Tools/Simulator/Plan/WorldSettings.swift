@@ -21,6 +21,7 @@ package struct WorldSettings: Sendable {
     package var reshapes: Bool = false
     /// Whether a ring that reshapes begins with a shard for each slot.
     package var converts: Bool = false
+    package var hasFollower: Bool = false
     package var hasFlushes: Bool = false
     package var hasLongCommands: Bool = false
     /// Whether most keys are on disk only, so that requests are parked.

@@ -34,6 +34,7 @@ package struct Failure: Equatable, Sendable {
         case jobs = "what was pushed is popped once"
         case relocation = "keys go from one database to another in one step"
         case serializable = "transactions on keys of any slots have one order, which agrees with real time"
+        case feed = "a follower gets each change once and in order, and has all or nothing of a transaction at each point"
         case backup = "a backup has each slot at one version, and all or nothing of a change to several slots"
         case flush = "what was flushed is gone at once, and nothing else"
         case longCommand = "a long command is one step, and takes effect at most once"

@@ -27,6 +27,7 @@ extension World {
         crossSlot?.start()
         pipelines?.start()
         backups?.start()
+        follower?.start()
         // What would come later than the mending is left out.
         for step in plan.steps where step.at <= plan.span {
             schedule(after: step.at) { [unowned self] in perform(step.fault) }

@@ -38,13 +38,14 @@ package final class World {
     private(set) lazy var pipelines: PipelineWorkload? =
         settings.reshapes ? crossSlot.map { PipelineWorkload(self, beside: $0) } : nil
     private(set) lazy var backups: BackupWorkload? = settings.hasCrossSlot || settings.hasRelocations ? BackupWorkload(self) : nil
+    private(set) lazy var follower: FeedWorkload? = settings.hasFollower ? FeedWorkload(self) : nil
     /// Those of `TransactionCosts`.
     var measuringClients: SideClients?
     var sideClients: [SideClients] {
         [
             collections?.clients, relocations?.clients, flushes?.clients, longCommands?.clients, databaseLocks?.clients,
             moves?.clients, early?.clients, cache?.clients,
-            tracking?.clients, crossSlot?.clients, pipelines?.clients, backups?.clients, measuringClients,
+            tracking?.clients, crossSlot?.clients, pipelines?.clients, backups?.clients, follower?.clients, measuringClients,
         ].compactMap { $0 }
     }
     let targets = TargetTables()

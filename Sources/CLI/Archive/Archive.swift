@@ -1,0 +1,120 @@
+import TorcFeed
+import TorcModel
+import TorcProtocol
+
+/// Reads an archive, which `torc archive` may be writing meanwhile.
+final class Archive {
+    /// A restore has every write that was acknowledged so long before its time.
+    private static let slackMilliseconds: UInt64 = 1_000
+    private static let windowsShownMax: Int = 10
+
+    let folder: String
+    let store: BackupStore
+    private(set) var catalog: ArchiveCatalog
+
+    init(_ folder: String, in store: BackupStore) throws(CLIError) {
+        (self.folder, self.store, catalog) = (folder, store, ArchiveCatalog(names: try store.list(folder).map(\.name)))
+    }
+
+    func segment(_ name: SegmentName) throws(CLIError) -> Segment { try Segment(name, in: folder, of: store) }
+
+    var availableTimes: String {
+        let windows: [String] = catalog.windows.map { "\($0.times.lowerBound.rfc3339) to \($0.times.upperBound.rfc3339)" }
+        guard windows.count > Self.windowsShownMax else {
+            return windows.isEmpty ? "no time yet" : windows.joined(separator: ", ")
+        }
+        return "\(windows[0]), …, " + windows.suffix(Self.windowsShownMax - 1).joined(separator: ", ")
+    }
+
+    /// Builds a backup of that time in a temporary file. All that goes into it has been checked by then.
+    func state(at wanted: RestoreTime) throws(CLIError) -> BackupChain {
+        guard !catalog.isEmpty else { throw .refused("\(folder) is no archive: it has no file that torc ARCHIVE has written") }
+        let time: Timestamp? = if case .at(let time) = wanted { time } else { catalog.windows.last?.times.upperBound }
+        guard let time, let (snapshot, segments, candidates) = catalog.plan(for: time) else {
+            throw .refused("\(folder) does not have that time; it can restore \(availableTimes)")
+        }
+        let point: FeedChunk.Point = try point(for: time, in: candidates)
+        let base: BackupChain = try BackupChain([BackupStore.path(of: SegmentName.ofSnapshot(snapshot), in: folder)], in: store)
+        let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder)
+        var isDone: Bool = false
+        try forEachChunk(of: segments, ring: base.head.ring) { chunk throws(CLIError) in
+            if !isDone { try replay.add(chunk) }
+            isDone = isDone || chunk.point == point
+        }
+        return try replay.finish(asOf: min(max(point.time, point.latestWrite), time))
+    }
+
+    /// The last consistent point without a write after `time`.
+    private func point(for time: Timestamp, in segments: [SegmentName]) throws(CLIError) -> FeedChunk.Point {
+        var points: [FeedChunk.Point] = []
+        try forEachChunk(of: segments, ring: nil) { if let point = $0.point, point.isConsistent { points.append(point) } }
+        let found: FeedChunk.Point? = points.last { $0.latestWrite <= time }
+        if let found, max(found.time, found.latestWrite).milliseconds + Self.slackMilliseconds >= time.milliseconds {
+            return found
+        }
+        let nearest: [String] = [found, points.first { $0.latestWrite > time }].compactMap {
+            $0.map { max($0.time, $0.latestWrite).rfc3339 }
+        }
+        throw .refused(
+            "at that time the ring was in a failover or a long transaction; \(folder) can restore \(nearest.joined(separator: " or "))"
+        )
+    }
+
+    func checkAllFiles() throws(CLIError) {
+        for number in catalog.snapshots.sorted() {
+            _ = try store.check(store.open(BackupStore.path(of: SegmentName.ofSnapshot(number), in: folder)))
+        }
+        for (earlier, later) in zip(catalog.segments, catalog.segments.dropFirst())
+        where later.numbers.lowerBound != earlier.numbers.upperBound + 1 {
+            throw .refused("\(folder) lacks the file after \(earlier); it can restore \(availableTimes)")
+        }
+        try forEachChunk(of: catalog.segments, ring: nil) { chunk throws(CLIError) in
+            guard (try? chunk.decodedRecords()) != nil else { throw .refused("\(folder) has changes that this torc cannot read") }
+        }
+    }
+
+    /// Checks that each segment continues the one before it.
+    private func forEachChunk(of names: [SegmentName], ring: String?, _ body: (FeedChunk) throws(CLIError) -> Void)
+        throws(CLIError)
+    {
+        var (previous, progress, bytes): (Segment?, ProgressLine, UInt64) = (nil, ProgressLine("reading changes"), 0)
+        defer { progress.end() }
+        for (index, name) in names.enumerated() {
+            let isRead: Bool = name.numbers.upperBound <= previous?.name.numbers.upperBound ?? 0
+            guard !isRead else { continue }
+            var next: Segment = try segmentOrJoined(name)
+            let chunks: ArraySlice<FeedChunk> = Self.chunks(of: next, after: previous)
+            let follows: Bool = next.name.numbers.lowerBound - 1 == previous?.name.numbers.upperBound
+            guard next.ring == ring ?? next.ring, !follows || next.start == previous?.end || next.chunks.first?.isStart == true
+            else {
+                throw .refused("\(next.name) does not continue the file before it: two programs may have written to \(folder)")
+            }
+            for chunk in chunks {
+                try body(chunk)
+                bytes += UInt64(chunk.records.count)
+            }
+            next.chunks = next.chunks.suffix(1)
+            previous = next
+            progress.show(Double(index + 1) / Double(names.count), bytes: bytes)
+        }
+    }
+
+    /// A file that was joined meanwhile may begin with chunks that have been read already.
+    private static func chunks(of segment: Segment, after previous: Segment?) -> ArraySlice<FeedChunk> {
+        guard let previous, segment.name.numbers.lowerBound <= previous.name.numbers.upperBound,
+            let last = segment.chunks.firstIndex(where: { $0 == previous.chunks.last })
+        else { return segment.chunks[...] }
+        return segment.chunks[(last + 1)...]
+    }
+
+    private func segmentOrJoined(_ name: SegmentName) throws(CLIError) -> Segment {
+        do throws(CLIError) { return try segment(name) } catch {
+            catalog = ArchiveCatalog(names: try store.list(folder).map(\.name))
+            guard let joined = catalog.segments.first(where: { $0.numbers.contains(name.numbers.lowerBound) }), joined != name
+            else {
+                throw error
+            }
+            return try segment(joined)
+        }
+    }
+}

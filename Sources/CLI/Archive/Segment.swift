@@ -1,0 +1,65 @@
+import TorcBase
+import TorcFeed
+import TorcModel
+
+/// A file of changes in an archive (docs/design/feed.md#the-archive). Do not change its form: another one gets another number.
+struct Segment: Equatable {
+    private static let blockBytes: Int = 4 << 20
+
+    /// It is stored in the file too, so that nobody can pass a file off as another.
+    var name: SegmentName
+    var ring: String
+    /// The databases that are left out.
+    var skipped: Set<UInt8>
+    /// Where the segment before it ends. Empty if there is none.
+    var start: FeedProgress
+    var chunks: [FeedChunk] = []
+
+    var end: FeedProgress { chunks.last?.progress ?? start }
+
+    func write(to file: any ByteSink) throws(CLIError) {
+        var (content, count): (ByteWriter, UInt32) = (ByteWriter(), 0)
+        func put(_ kind: BackupBlock.Kind) throws(CLIError) {
+            try file.write(BackupBlock(kind: kind, number: count, plain: content.bytes).bytes())
+            (content, count) = (ByteWriter(), count + 1)
+        }
+        try file.write(BackupFormat.start(of: BackupFormat.changesNumber))
+        content.write(name.description)
+        content.write(ring)
+        content.write(skipped.sorted())
+        content.write(start)
+        try put(.head)
+        for chunk in chunks {
+            content.write(chunk)
+            if content.count >= Self.blockBytes { try put(.pieces) }
+        }
+        if content.count > 0 { try put(.pieces) }
+        try put(.end)
+    }
+}
+
+extension Segment {
+    init(_ name: SegmentName, in folder: String, of store: BackupStore) throws(CLIError) {
+        let path: String = BackupStore.path(of: name.description, in: folder)
+        let content: DecryptingSource = try store.content(of: store.open(path))
+        guard try BackupFormat.check(content.read(BackupFormat.bytes), of: path) == BackupFormat.changesNumber else {
+            throw BackupReader.damage(path, 0)
+        }
+        self.init(name: name, ring: "", skipped: [], start: FeedProgress([]))
+        for number in UInt32(0)... {
+            let block: BackupBlock = try BackupReader.next(number, content.read, path, ContentDigest.Running())
+            if block.kind == .end, number > 0, try content.read(1).isEmpty { return }
+            do throws(DecodeError) { try take(block) } catch { throw BackupReader.damage(path, number) }
+        }
+    }
+
+    private mutating func take(_ block: BackupBlock) throws(DecodeError) {
+        var reader: ByteReader = ByteReader(block.plain)
+        guard block.kind == (block.number == 0 ? .head : .pieces) else { throw .invalid("block") }
+        if block.kind == .head {
+            guard try reader.readString(max: 256) == name.description else { throw .invalid("name") }
+            (ring, skipped, start) = try (reader.readString(max: 256), Set(reader.readBytes(max: Database.count)), reader.read())
+        }
+        while !reader.isAtEnd { chunks.append(try reader.read()) }
+    }
+}

@@ -1,0 +1,35 @@
+import TorcFeed
+import TorcModel
+
+/// Writes a running ring in the form of a backup: for BACKUP, and as the snapshot from which a follower starts.
+struct RingCopy {
+    private let place: RingPlace
+    private let configuration: RingConfiguration
+    private let older: OlderBackup?
+    private let bytesPerSecond: Int
+    var filter: FeedFilter = FeedFilter()
+    var isCancelled: () -> Bool = { false }
+
+    init(of place: RingPlace, with configuration: RingConfiguration, since older: OlderBackup? = nil, bytesPerSecond: Int) {
+        (self.place, self.configuration, self.older, self.bytesPerSecond) = (place, configuration, older, bytesPerSecond)
+    }
+
+    /// Does not finish the file.
+    /// - Returns: also the number of its cut, which is about its time.
+    func write(to file: any ByteSink) throws(CLIError) -> (writer: BackupWriter, cut: Timestamp) {
+        var cut: Timestamp = BackupCommand.now
+        let head: BackupHead = BackupHead(ring: place.id, time: cut, slots: UInt32(Slot.count), older: older?.link)
+        var writer: BackupWriter = try BackupWriter(head, configuration: configuration, write: file.write)
+        let reader: CutReader = CutReader(of: place, since: older?.versions, bytesPerSecond: bytesPerSecond) {
+            piece throws(CLIError) in
+            guard !isCancelled() else { throw CLIError(message: "the snapshot was interrupted", code: .unavailable) }
+            try writer.add(filter.applied(to: piece))
+        }
+        try reader.read {
+            cut = $0
+            writer.restartCounts()
+        }
+        try writer.finish()
+        return (writer, cut)
+    }
+}

@@ -1,0 +1,2 @@
+// Nearly every command prints, or ends with an exit code.
+@_exported import TorcConsole

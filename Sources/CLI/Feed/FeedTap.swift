@@ -1,0 +1,117 @@
+import Glibc
+import TorcBase
+import TorcFeed
+import TorcModel
+
+/// Reads the change feed on a thread of its own, and queues it in a temporary file. So a consumer that is busy with a snapshot, or waits for
+/// its store, loses nothing and takes no more memory.
+///
+/// Invariant: each chunk continues the one before it, unless it `isStart`.
+final class FeedTap {
+    /// Only used under the monitor's lock.
+    private final class Queue: @unchecked Sendable {
+        let spool: Spool
+        var failure: CLIError?
+        var isStopped: Bool = false
+
+        init(_ spool: Spool) { self.spool = spool }
+    }
+
+    private static let pollMicroseconds: UInt32 = 50_000
+    /// A healthy ring has a point twice a second.
+    private static let otherNodeAfter: Duration = .milliseconds(700)
+    private static let warnAfter: Duration = .seconds(10)
+
+    private let queue: Monitor<Queue>
+
+    /// - Parameter progress: nil starts at the present.
+    init(of place: RingPlace, from progress: FeedProgress?, filter: FeedFilter = FeedFilter()) throws(CLIError) {
+        try place.checkCanBeFollowed()
+        queue = Monitor(Queue(try Spool()))
+        try Background.start { [queue] in
+            do throws(CLIError) { try Self.read(FeedClient(place), from: progress, filter, into: queue) } catch {
+                queue.withLock { $0.failure = error }
+                queue.signal()
+            }
+        }
+    }
+
+    deinit { queue.withLock { $0.isStopped = true } }
+
+    /// - Returns: nil if none has come in that time.
+    func next(within span: Duration) throws(CLIError) -> FeedChunk? {
+        let deadline: timespec = timespec.now.adding(span)
+        let bytes: Result<[UInt8]?, CLIError> = queue.wait { queue in
+            if queue.spool.count > 0 { return .done(Result { () throws(CLIError) in try Self.take(from: queue.spool) }) }
+            if let failure = queue.failure { return .done(.failure(failure)) }
+            return timespec.now.isBefore(deadline) ? .wait(deadline: deadline) : .done(.success(nil))
+        }
+        guard let bytes = try bytes.get() else { return nil }
+        guard let chunk: FeedChunk = BackupReader.decode(bytes) else {
+            throw .refused("another program has changed a temporary file")
+        }
+        return chunk
+    }
+
+    /// Drops what a snapshot at that cut holds already.
+    /// - Returns: the chunk that ends at the snapshot, or one that `isStart`; nil if the user has interrupted.
+    func skip(toCut cut: UInt64) throws(CLIError) -> FeedChunk? {
+        while !Interruption.isRequested {
+            if let chunk = try next(within: .milliseconds(100)), chunk.isStart || chunk.point?.cut ?? 0 >= cut { return chunk }
+        }
+        return nil
+    }
+
+    private static func take(from spool: Spool) throws(CLIError) -> [UInt8] {
+        var length: ByteReader = ByteReader(try spool.take(atMost: 4))
+        return try spool.take(atMost: Int((try? length.readUInt32()) ?? 0))
+    }
+
+    // MARK: On the thread
+
+    private static func read(_ client: FeedClient, from progress: FeedProgress?, _ filter: FeedFilter, into queue: Monitor<Queue>)
+        throws(CLIError)
+    {
+        var cursor: FeedCursor? = progress.map { FeedCursor(at: $0, filter: filter) }
+        var (heardAt, movedAt, hasWarned): (ContinuousClock.Instant, ContinuousClock.Instant, Bool) = (.now, .now, false)
+        while !queue.withLock({ $0.isStopped }) {
+            if cursor == nil, let start = try client.start() {
+                var chunk: FeedChunk = FeedChunk(endingAt: start)
+                (chunk.isStart, cursor) = (true, FeedCursor(at: start, filter: filter))
+                try add(chunk, to: queue)
+            }
+            var outcome: FeedClient.Outcome = .idle
+            if var current = cursor.take() {
+                outcome = try client.poll(for: &current)
+                while let chunk = current.next() {
+                    try add(chunk, to: queue)
+                    if exchange(&hasWarned, with: false) { RingConfiguration.warn("the ring's changes are arriving again") }
+                    (heardAt, movedAt) = (.now, .now)
+                }
+                cursor = outcome == .gap ? nil : current
+            }
+            if outcome == .gap {
+                RingConfiguration.warn("the nodes no longer have the next changes, so a new snapshot is needed")
+            }
+            if .now - movedAt >= otherNodeAfter {
+                client.preferNextNode()
+                movedAt = .now - otherNodeAfter / 2
+            }
+            if .now - heardAt >= warnAfter, !exchange(&hasWarned, with: true) {
+                RingConfiguration.warn("waiting for the ring's changes: \(client.trouble ?? "a shard has no leader, or is busy")")
+            }
+            if outcome == .idle { usleep(pollMicroseconds) }
+        }
+    }
+
+    private static func add(_ chunk: FeedChunk, to queue: Monitor<Queue>) throws(CLIError) {
+        var writer: ByteWriter = ByteWriter(reserving: chunk.records.count + 1_024)
+        writer.writeFramed(chunk)
+        let failure: CLIError? = queue.withLock { queue in
+            writer.bytes.withUnsafeBytes(queue.spool.append)
+            return queue.spool.failure
+        }
+        queue.signal()
+        if let failure { throw failure }
+    }
+}

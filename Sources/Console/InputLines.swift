@@ -1,0 +1,39 @@
+import Glibc
+
+/// The lines of standard input, without their ends.
+package struct InputLines {
+    private var text = InputText()
+    private var buffer: [UInt8] = []
+    /// Nothing before it is an end of line.
+    private var searched = 0
+    private var isAtEnd = false
+
+    package init() {}
+
+    /// The next line; nil after the last one.
+    package mutating func next() -> [UInt8]? {
+        while true {
+            if let end = buffer[searched...].firstIndex(of: 0x0A) {
+                let line = Array(buffer[..<end])
+                buffer.removeFirst(end + 1)
+                searched = 0
+                return line
+            }
+            searched = buffer.count
+            if isAtEnd {
+                defer { (buffer, searched) = ([], 0) }
+                return buffer.isEmpty ? nil : buffer
+            }
+            fill()
+        }
+    }
+
+    private mutating func fill() {
+        withUnsafeTemporaryAllocation(byteCount: 65_536, alignment: 1) { memory in
+            let count = read(STDIN_FILENO, memory.baseAddress, memory.count)
+            if count < 0, errno == EINTR { return }
+            isAtEnd = count <= 0
+            buffer += text.take(memory[..<max(count, 0)], isLast: isAtEnd)
+        }
+    }
+}

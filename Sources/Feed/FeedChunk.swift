@@ -1,0 +1,73 @@
+import TorcBase
+import TorcModel
+
+/// A piece of the change feed. Each slot's records are in the order in which they took effect.
+///
+/// Archives store it (docs/design/feed.md#the-archive): do not change its form.
+package struct FeedChunk: Equatable, Sendable {
+    /// A place at which every log is about to pass a cut.
+    package struct Point: Equatable, Sendable {
+        /// A backup at any cut above the previous point's, and up to this one, holds exactly the state here.
+        package let cut: UInt64
+        /// Every write that was acknowledged before this time has been told.
+        package let time: Timestamp
+        /// No write that has been told was taken after this time.
+        package let latestWrite: Timestamp
+        /// True if every transaction has been told whole or not at all.
+        package let isConsistent: Bool
+        /// True if, moreover, the ring takes no more writes.
+        package let isFinal: Bool
+
+        package init(cut: UInt64, time: Timestamp, latestWrite: Timestamp, isConsistent: Bool = true, isFinal: Bool = false) {
+            (self.cut, self.time, self.latestWrite, self.isConsistent, self.isFinal) = (
+                cut, time, latestWrite, isConsistent, isFinal
+            )
+        }
+    }
+
+    /// True if it does not continue the chunk before it. A follower needs a new snapshot then.
+    package var isStart: Bool = false
+    /// `FeedRecord`s, one after the other.
+    package var records: [UInt8] = []
+    /// Where the feed goes on.
+    package var progress: FeedProgress
+    /// Set if the chunk ends at one.
+    package var point: Point?
+
+    package init(endingAt progress: FeedProgress) { self.progress = progress }
+
+    package init(_ records: [FeedRecord], endingAt progress: FeedProgress, point: Point? = nil) {
+        var writer: ByteWriter = ByteWriter()
+        for record in records { writer.write(record) }
+        (self.records, self.progress, self.point) = (writer.bytes, progress, point)
+    }
+
+    package func decodedRecords() throws(DecodeError) -> [FeedRecord] {
+        var (reader, all): (ByteReader, [FeedRecord]) = (ByteReader(records), [])
+        while !reader.isAtEnd { all.append(try reader.read()) }
+        return all
+    }
+}
+
+extension FeedChunk: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(isStart)
+        writer.write(records)
+        writer.write(progress)
+        writer.write(UInt8(point.map { $0.isFinal ? 3 : $0.isConsistent ? 2 : 1 } ?? 0))
+        guard let point else { return }
+        writer.write(point.cut)
+        writer.write(point.time)
+        writer.write(point.latestWrite)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        (isStart, records, progress) = try (reader.readBool(), reader.readBytes(max: Limits.frameBytesMax), reader.read())
+        let kind: UInt8 = try reader.readUInt8()
+        guard kind <= 3 else { throw .invalid("point") }
+        guard kind > 0 else { return }
+        point = try Point(
+            cut: reader.readUInt64(), time: reader.read(), latestWrite: reader.read(), isConsistent: kind >= 2, isFinal: kind == 3
+        )
+    }
+}

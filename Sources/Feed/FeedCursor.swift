@@ -1,0 +1,147 @@
+import TorcBase
+import TorcModel
+
+/// Merges the logs of a ring into one feed (docs/design/feed.md). It does no I/O: its driver asks nodes about `wanted`, and hands it the
+/// answers.
+///
+/// Each log is read up to its next cut mark. Once all wait there, the lowest of these marks is a point, and its logs go on.
+///
+/// Invariants:
+/// - A log that follows a split or merge is read only after all logs before it have been read to their ends.
+/// - It holds at most one answer for each log.
+package struct FeedCursor {
+    private struct Reader {
+        var log: FeedProgress.Log
+        var pending: ArraySlice<LogEntry> = []
+        /// The mark that the first pending entry raises.
+        var nextMark: CutMark?
+        /// Set once the log has been read to its end.
+        var junction: FeedAnswer.Junction?
+    }
+
+    private static let chunkBytes: Int = 1 << 20
+
+    private let filter: FeedFilter
+    private var readers: [Reader]
+    private var records: ByteWriter = ByteWriter()
+    private var latestWrite: Timestamp
+
+    package init(at progress: FeedProgress, filter: FeedFilter = FeedFilter()) {
+        (self.filter, readers, latestWrite) = (filter, progress.logs.map { Reader(log: $0) }, progress.latestWrite)
+    }
+
+    /// The positions after which it needs more.
+    package var wanted: [FeedPosition] { readers.filter { $0.pending.isEmpty && $0.junction == nil }.map(\.log.position) }
+
+    /// - Returns: whether the answer brings the log any further.
+    @discardableResult
+    package mutating func take(_ answer: FeedAnswer, after position: FeedPosition) -> Bool {
+        guard let index = readers.firstIndex(where: { $0.log.position == position && $0.pending.isEmpty }) else { return false }
+        switch answer {
+        case .entries(let entries) where !entries.isEmpty: readers[index].pending = entries[...]
+        case .junction(let junction) where junction.ends.contains(position):
+            readers[index].junction = junction
+            crossIfReached(junction)
+        case .entries, .junction, .lost, .unknown: return false
+        }
+        return true
+    }
+
+    private mutating func crossIfReached(_ junction: FeedAnswer.Junction) {
+        let ended: [Reader] = readers.filter { junction.ends.contains($0.log.position) && $0.pending.isEmpty }
+        guard ended.count == junction.ends.count else { return }
+        // The new shards have the highest mark of the old ones.
+        let marks: [UInt64] = ended.map(\.log.mark)
+        let mark: UInt64 = marks.contains(0) ? 0 : marks.max() ?? 0
+        readers.removeAll { junction.ends.contains($0.log.position) }
+        readers += junction.starts.map { Reader(log: FeedProgress.Log(at: $0, mark: mark)) }
+    }
+
+    /// - Returns: nil until it gets more answers.
+    package mutating func next() -> FeedChunk? {
+        for index in readers.indices {
+            while readers[index].nextMark == nil, let entry = readers[index].pending.first {
+                readers[index].nextMark = Self.mark(in: entry, above: readers[index].log.mark)
+                if readers[index].nextMark == nil { consumeEntry(of: index) }
+                if records.count >= Self.chunkBytes { return finishChunk(at: nil) }
+            }
+        }
+        guard let point = reachedPoint else { return nil }
+        let chunk: FeedChunk = finishChunk(at: point)
+        for index in readers.indices where readers[index].nextMark?.number == point.cut {
+            (readers[index].log.mark, readers[index].nextMark) = (point.cut, nil)
+            consumeEntry(of: index)
+        }
+        return chunk
+    }
+
+    /// A log that has ended lies before every mark of the logs that it is about to merge with.
+    private var reachedPoint: FeedChunk.Point? {
+        let marks: [CutMark] = readers.compactMap(\.nextMark)
+        guard readers.allSatisfy({ $0.nextMark != nil || $0.junction != nil }), let cut = marks.map(\.number).min(),
+            let time = readers.compactMap(\.pending.first?.timestamp).min()
+        else { return nil }
+        let isConsistent: Bool = readers.allSatisfy { $0.log.mark > 0 } && !marks.contains(where: \.forbidsSnapshot)
+        return FeedChunk.Point(
+            cut: cut, time: time, latestWrite: latestWrite, isConsistent: isConsistent,
+            isFinal: isConsistent && marks.count == readers.count && marks.allSatisfy(\.isFinal))
+    }
+
+    private mutating func finishChunk(at point: FeedChunk.Point?) -> FeedChunk {
+        var chunk: FeedChunk = FeedChunk(endingAt: FeedProgress(readers.map(\.log)))
+        (chunk.records, chunk.point, chunk.progress.latestWrite) = (records.bytes, point, latestWrite)
+        records = ByteWriter(reserving: min(records.count, Self.chunkBytes))
+        return chunk
+    }
+
+    // MARK: Entries
+
+    private static func mark(in entry: LogEntry, above number: UInt64) -> CutMark? {
+        var found: CutMark?
+        entry.forEachPlacedChange { change, slot in
+            guard Space(of: change.key, in: slot) == .cutMark, let mark = change.value.flatMap({ CutMark($0) }) else { return }
+            if mark.number > number { found = mark }
+        }
+        return found
+    }
+
+    /// A flush comes first, since the keys that its own entry sets survive it.
+    private mutating func consumeEntry(of index: Int) {
+        guard let entry = readers[index].pending.popFirst() else { return }
+        let (version, sizeBefore): (Version, Int) = (entry.version, records.count)
+        readers[index].log.position.version = version
+        entry.forEachPlacedChange { change, slot in
+            guard Space(of: change.key, in: slot) == .flush, let value = change.value,
+                FlushMarker(Entry(value: Array(value), version: version, timestamp: entry.timestamp, expiry: nil))?.version
+                    == version,
+                let database = FlushMarker.database(ofName: change.key, in: slot), !filter.skipped.contains(database.number),
+                database != .zero || readers.count == 1
+            else { return }
+            records.write(FeedRecord(.flush, of: [database.number], in: slot, at: version))
+        }
+        entry.forEachPlacedChange { change, slot in
+            if filter.wants(change.key, in: slot) { FeedRecord.write(change, in: slot, at: version, to: &records) }
+        }
+        if records.count > sizeBefore { latestWrite = max(latestWrite, entry.timestamp) }
+    }
+}
+
+extension LogEntry {
+    /// Shows each change of a wide shard's entry, patches included.
+    fileprivate func forEachPlacedChange(_ body: (ChangeView, Slot) -> Void) {
+        let isShown: Bool = forEachView { change in
+            if let slot = change.slot { body(change, slot) }
+            return true
+        }
+        guard !isShown, case .several(let changes) = change else { return }
+        for item in changes where item.change != .nothing {
+            guard let slot = item.slot else { continue }
+            item.key.withUnsafeBytes { key in
+                guard case .set(let content, let expiry) = item.change else { return body(ChangeView(key: key), slot) }
+                content.bytes.withUnsafeBytes {
+                    body(ChangeView(key: key, value: $0, expiry: expiry, isCollection: content.isCollection), slot)
+                }
+            }
+        }
+    }
+}

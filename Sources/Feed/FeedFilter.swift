@@ -1,0 +1,25 @@
+import TorcModel
+
+/// Which records a follower wants: those of backups, except for some databases.
+package struct FeedFilter: Equatable, Sendable {
+    package let skipped: Set<UInt8>
+
+    package init(skipping skipped: Set<UInt8> = []) { self.skipped = skipped }
+
+    /// A page does not say whose it is, so it is left out only if both databases of its slot are.
+    package func wants(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        guard SlotPiece.carries(name, in: slot) else { return false }
+        guard !skipped.isEmpty else { return true }
+        if let database = Database(of: name, in: slot) { return !skipped.contains(database.number) }
+        return Space(of: name, in: slot) != .pages || !skipped.isSuperset(of: [0, Database(in: slot)?.number ?? 0])
+    }
+
+    package func applied(to piece: SlotPiece) -> SlotPiece {
+        guard !skipped.isEmpty else { return piece }
+        var entries: EntryRun = EntryRun()
+        piece.entries.forEach { if wants($0.key, in: piece.slot) { entries.append($0) } }
+        return SlotPiece(
+            slot: piece.slot, kind: piece.kind, isLast: piece.isLast, version: piece.version, removed: piece.removed,
+            entries: entries)
+    }
+}

@@ -1,0 +1,138 @@
+import TorcBase
+import TorcConnections
+import TorcModel
+import TorcProtocol
+
+/// Serves one request of a standby's follower.
+///
+/// Invariant: changes go to their leaders only if their serial was the stored one after their shards' epochs were noted. So a request
+/// that a paused node takes up late cannot undo a later one (`Mirror`).
+final class StandbyJob {
+    static let needsWideShards: String =
+        "this ring has a log for each slot, which the change feed cannot follow: run torc RING sharding=auto, and wait for the merges"
+
+    /// A shard's changes are divided into writes of about this size, where one slot ends.
+    private static let writeBytes: Int = 1 << 20
+    private static let writeChanges: Int = Limits.batchWritesMax
+    /// A slot is divided too if it has so many times more.
+    private static let slotFactor: Int = 4
+    private static let writesInFlightMax: Int = 32
+
+    private weak var conversation: HTTPConversation?
+
+    init(for conversation: HTTPConversation) { self.conversation = conversation }
+
+    private var ring: (any RingView)? { conversation?.clients.ring }
+
+    func run(_ request: HTTPStandbyRequest) {
+        switch request {
+        case .read(let note): read(note) { [self] in conversation?.finish(HTTPResponse(.ok, .bytes, $0?.value ?? [])) }
+        case .store(let state, let batch): read(.standby) { [self] in store(state, batch, over: $0) }
+        case .apply(let write):
+            guard let writes = divide(write) else { return fail(.unavailable("this node does not know all shards")) }
+            read(.standby) { [self] stored in
+                guard stored.flatMap({ StandbyState($0.value) })?.serial == write.serial else { return failAsOvertaken() }
+                send(writes)
+            }
+        }
+    }
+
+    private func read(_ note: RingNote, then handle: @escaping (Entry?) -> Void) {
+        ask(.get, of: note.name, in: RingNote.slot) { [self] outcome in
+            switch outcome {
+            case .found(let entry): handle(entry)
+            case .notFound: handle(nil)
+            default: fail(outcome)
+            }
+        }
+    }
+
+    private func store(_ state: StandbyState, _ batch: [UInt8], over entry: Entry?) {
+        let stored: StandbyState? = entry.flatMap { StandbyState($0.value) }
+        guard stored != state else { return succeed() }
+        guard (stored?.serial ?? 0) &+ 1 == state.serial else { return failAsOvertaken() }
+        var writer: ByteWriter = ByteWriter()
+        writer.write(state)
+        let condition: Expectation = entry.map { .version($0.version) } ?? .absent
+        var items: [KeyedWrite] = [
+            KeyedWrite(
+                key: RingNote.standby.name, write: Write(.set(writer.bytes), if: condition, for: .forever), isRequired: true)
+        ]
+        if !batch.isEmpty || state.stepCount == 0 {
+            items.append(KeyedWrite(key: RingNote.batch.name, write: Write(batch.isEmpty ? .delete : .set(batch), for: .forever)))
+        }
+        ask(.batch(items), of: items[0].key, in: RingNote.slot) { [self] outcome in
+            switch outcome {
+            case .batch: succeed()
+            // The other write may be an earlier attempt of this one.
+            case .aborted: fail(.unavailable("the standby's state has changed meanwhile"))
+            default: fail(outcome)
+            }
+        }
+    }
+
+    /// - Returns: nil if some slot is in no wide shard that this node knows.
+    private func divide(_ whole: MirrorWrite) -> [(slot: Slot, write: MirrorWrite)]? {
+        var writes: [(slot: Slot, write: MirrorWrite)] = []
+        var open: [ShardID: (index: Int, bytes: Int)] = [:]
+        var known: (slot: Slot, shard: ShardID, epoch: Epoch)?
+        func index(for slot: Slot, adding bytes: Int) -> Int? {
+            let isNewSlot: Bool = known?.slot != slot
+            if isNewSlot { known = ring?.configuration(of: slot).flatMap { item in item.shard.map { (slot, $0, item.epoch) } } }
+            guard let (_, shard, epoch) = known else { return nil }
+            let factor: Int = isNewSlot ? 1 : Self.slotFactor
+            if let last = open[shard], last.bytes < Self.writeBytes * factor,
+                writes[last.index].write.changes.count < Self.writeChanges * factor
+            {
+                open[shard] = (last.index, last.bytes + bytes)
+                return last.index
+            }
+            var write: MirrorWrite = MirrorWrite(whole.kind, mask: whole.mask)
+            (write.serial, write.epoch, open[shard]) = (whole.serial, epoch, (writes.count, bytes))
+            writes.append((shard.firstSlot, write))
+            return writes.count - 1
+        }
+        for database in whole.flushed {
+            for slot in database.slot.map({ [$0] }) ?? Array(Slot.all) {
+                guard let index = index(for: slot, adding: 0) else { return nil }
+                if writes[index].write.flushed.last != database { writes[index].write.flushed.append(database) }
+            }
+        }
+        for change in whole.changes {
+            guard let index = index(for: change.slot, adding: change.size) else { return nil }
+            writes[index].write.changes.append(change)
+        }
+        return writes
+    }
+
+    private func send(_ writes: [(slot: Slot, write: MirrorWrite)]) {
+        var failure: Outcome?
+        RequestWindow.run(size: Self.writesInFlightMax) { [self] index, done in
+            guard failure == nil, index < writes.count else { return false }
+            ask(.mirror(writes[index].write), of: [], in: writes[index].slot) { outcome in
+                if case .written = outcome {} else { failure = failure ?? outcome }
+                done()
+            }
+            return true
+        } finish: { [self] in
+            switch failure {
+            case nil: succeed()
+            case .refused(.damaged): conversation?.fail(HTTPFault(.gone, "a patch does not fit the standby's record; copy again"))
+            case .refused(.interrupted): fail(.unavailable("a shard has a new leader, or the ring is no standby"))
+            case let outcome?: fail(outcome)
+            }
+        }
+    }
+
+    private func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ handle: @escaping (Outcome) -> Void) {
+        guard let ring else { return handle(.unavailable("this node is in no ring yet")) }
+        ring.ask(operation, of: name, in: slot, handle)
+    }
+
+    private func succeed() { conversation?.finish(HTTPResponse(.noContent)) }
+    private func fail(_ outcome: Outcome) { conversation?.fail(HTTPFault(outcome)) }
+
+    private func failAsOvertaken() {
+        conversation?.fail(HTTPFault(.conflict, "another torc STANDBY or PROMOTE has taken the standby over"))
+    }
+}

@@ -1,0 +1,42 @@
+import TorcBase
+
+/// A write of a standby's follower (docs/design/feed.md#the-standby). It either empties databases or changes records, each at most once.
+package struct MirrorWrite: Equatable, Sendable {
+    package enum Kind: UInt8, Sendable {
+        /// Part of a snapshot. What it replaces is of an earlier copy, whose pages nobody else will delete.
+        case copy = 1
+        case changes = 2
+        /// As `changes`, but some of them may have been made already.
+        case repeatedChanges = 3
+    }
+
+    /// That of the `StandbyState` under which it was sent.
+    package var serial: UInt64 = 0
+    /// The only epoch of its shard in which it may take effect.
+    package var epoch: Epoch = 0
+    package var kind: Kind
+    package var mask: PageMask
+    package var flushed: [Database] = []
+    package var changes: [MirrorChange] = []
+
+    package init(_ kind: Kind, mask: PageMask) { (self.kind, self.mask) = (kind, mask) }
+}
+
+extension MirrorWrite: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(serial)
+        writer.write(epoch)
+        writer.write(kind.rawValue)
+        writer.write(mask)
+        writer.write(flushed.map(\.number))
+        writer.write(changes)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        (serial, epoch) = try (reader.readUInt64(), reader.readUInt32())
+        guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid("write of a standby") }
+        (self.kind, mask) = (kind, try reader.read())
+        flushed = try reader.readBytes(max: Database.count).map(Database.init(number:))
+        changes = try reader.readArray(elementBytesMin: MirrorChange.wireBytesMin)
+    }
+}

@@ -1,0 +1,71 @@
+import TorcBase
+import TorcCluster
+import TorcModel
+import TorcProtocol
+
+/// This node's copy of the `RingNote`s that STATUS and the metrics show. Neither waits for them: a node that does not hold their slot shows
+/// what it has last heard.
+final class RingNotes {
+    /// How far the copies outside the ring are behind it.
+    struct Report {
+        var backupAge: Duration?
+        var archiveAge: Duration?
+        /// Nil unless the ring is a standby that has been given a source.
+        var standby: (source: String, lag: Duration?)?
+    }
+
+    private static let notes: [RingNote] = [.backup, .archive, .standby]
+
+    private unowned let node: RingNode
+    private var values: [RingNote: [UInt8]] = [:]
+    private var isAsking: Bool = false
+
+    init(_ node: RingNode) { self.node = node }
+
+    func refresh() {
+        guard node.ringID != nil, node.replicator.configuration(of: RingNote.slot) != nil else { return }
+        guard !node.service.admission.mayShow(RingNote.slot) else {
+            for note in Self.notes { values[note] = node.replicator.tableEntry(note.name, in: RingNote.slot)?.value }
+            return
+        }
+        guard !exchange(&isAsking, with: true) else { return }
+        node.coordinator.ask(.query(.entries(Self.notes.map(\.name))), of: [], in: RingNote.slot, consistency: .one) {
+            [weak self] outcome in
+            self?.isAsking = false
+            guard case .answer(.entries(let entries)) = outcome else { return }
+            for (note, entry) in zip(Self.notes, entries) { self?.values[note] = entry?.value }
+        }
+    }
+
+    func report(at now: Timestamp) -> Report {
+        func age(of time: UInt64) -> Duration { .milliseconds(now.milliseconds.less(time)) }
+        func age(of note: RingNote) -> Duration? { values[note].flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }.map(age) }
+        var report: Report = Report(backupAge: age(of: .backup), archiveAge: age(of: .archive))
+        if node.service.parameters.standby == .yes, let state = values[.standby].flatMap(StandbyState.init),
+            state.phase != .promoted
+        {
+            report.standby = (state.source, state.phase == .copying ? nil : age(of: state.time.milliseconds))
+        }
+        return report
+    }
+}
+
+extension RingNotes.Report {
+    func write(to object: inout JSONObject) {
+        if let backupAge { object.add("backup_age_s", Int(clamping: backupAge.components.seconds)) }
+        if let archiveAge { object.add("archive_age_s", Int(clamping: archiveAge.components.seconds)) }
+        guard let standby else { return }
+        object.add("standby_of", standby.source)
+        if let lag = standby.lag { object.add("standby_lag_ms", Int(clamping: lag.wholeMilliseconds)) }
+    }
+
+    func measure(_ text: inout MetricsText) {
+        func add(_ name: String, _ help: String, _ age: Duration?) {
+            guard let age else { return text.add(name, .gauge, help, by: "", []) }
+            text.add(name, .gauge, help, seconds: age.wholeMicroseconds)
+        }
+        add("torc_backup_age_seconds", "The age of the latest complete backup.", backupAge)
+        add("torc_archive_age_seconds", "The age of the latest state that the archive can restore.", archiveAge)
+        add("torc_standby_lag_seconds", "The age of the source's state that this standby has.", standby?.lag)
+    }
+}

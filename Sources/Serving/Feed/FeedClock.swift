@@ -1,0 +1,60 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// Begins a new `Cut` at regular times, and marks the shards that this node leads with it. The marks are the points at which a
+/// follower has every transaction whole or not at all.
+///
+/// Invariant: it never marks a shard that has applied only a part of some change. A standby may have at any time.
+final class FeedClock: ServingPart {
+    private static let holdSpan: Duration = .seconds(1)
+
+    private var period: UInt64 = 0
+    private var heldUntil: Instant = .zero
+    private var nextHoldAt: Instant = .zero
+
+    /// In several shards, each cut makes some transactions wait or start again.
+    private var periodMilliseconds: UInt64 { service.isOneShard ? 250 : 500 }
+
+    func onTick() {
+        let led: [Replica] = replicator.configurations.wideShards.map { replica($0.shard) }.filter { $0.leadership != nil }
+        if now >= nextHoldAt, led.contains(where: { reservations.all(in: $0).contains { $0.isLong && $0.isPrepared } }) {
+            nextHoldAt = now + Self.holdSpan / 4
+            hold()
+            for node in replicator.connectedPeers { send(.feed(.holdCuts), to: node) }
+        }
+        beginCutIfDue()
+        led.forEach(mark)
+    }
+
+    /// A transaction starts again if a cut overtakes its prepares. One whose prepares outlast a period would never commit.
+    func hold() { heldUntil = now + Self.holdSpan }
+
+    private func beginCutIfDue() {
+        let due: UInt64 = wallTime.milliseconds / periodMilliseconds * periodMilliseconds
+        guard now >= heldUntil, exchange(&period, with: due) != due else { return }
+        // After a clock has gone back, the numbers are ahead of the time.
+        let latest: UInt64 = backupCuts.latestCut
+        backupCuts.raiseLatestCut(to: latest >= due + 2 * periodMilliseconds ? latest &+ 1 : due)
+    }
+
+    /// A shard with prepared transactions is marked by the next one, or at a later tick. One that a backup has locked is marked by
+    /// that backup.
+    func mark(_ replica: Replica) {
+        guard replica.isWide, service.parameters.standby != .yes, failure == nil, admission.isClear(replica, .forUnlocking),
+            replicator.hasRoom(replica),
+            case let number = backupCuts.latestCut, backupCuts.latestMark(of: replica) < number, !admission.isStuck(replica),
+            !backupCuts.hasUnresolvedLocks(replica) || has(.markFeedAmidLocks),
+            !reservations.all(in: replica).contains(where: \.isBrief), let version = replica.nextVersion,
+            // A follower cannot tell which slots such a marker covers, so it waits for the deletions.
+            replica.spansRing || keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil
+        else { return }
+        let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
+        let isFinal: Bool =
+            service.parameters.standby == .frozen && longCommands.commands(in: replica).allSatisfy { !$0.procedure.isWrite }
+        draft.put(CutMark.name(in: replica.firstSlot), in: replica.firstSlot, CutMark(number: number, isFinal: isFinal).write)
+        propose(draft, in: replica)
+    }
+}

@@ -1,0 +1,114 @@
+import TorcBase
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// This node's part of the change feed (docs/design/feed.md). While the ring has a follower, the node keeps the entries that it
+/// applies, and hands them to whoever asks. It need not lead for that, since a committed entry never changes.
+package final class FeedSource: ServingPart {
+    private static let replyBytesMax: Int = 2 << 20
+
+    /// Nil while the ring has no follower.
+    private var backlog: FeedBacklog? { didSet { backupCuts.isFollowed = backlog != nil } }
+    private var followedUntil: Instant = .zero
+    private var announceAt: Instant = .zero
+    private lazy var clock: FeedClock = attached(FeedClock(replicator))
+
+    private var lease: Duration { service.settings.feedLease }
+    var isFollowed: Bool { backlog != nil }
+    package var backlogBytes: Int { backlog?.bytes ?? 0 }
+
+    // MARK: Followers
+
+    /// - Parameter positions: none asks where the logs are now.
+    package func reply(to positions: [FeedPosition]) -> FeedReply {
+        extendLease(by: lease)
+        if now >= announceAt {
+            announceAt = now + lease / 30
+            for node in replicator.connectedPeers { announce(to: node) }
+        }
+        var (reply, bytesLeft): (FeedReply, Int) = (FeedReply(), Self.replyBytesMax)
+        for (index, position) in positions.enumerated() {
+            // Any answer may exceed its share by one entry.
+            let share: Int = max(bytesLeft / (positions.count - index), 1)
+            let answer: FeedAnswer = bytesLeft > 0 ? answer(position, bytesMax: share) : .entries([])
+            if case .entries(let entries) = answer { bytesLeft -= entries.reduce(0) { $0 + $1.size } }
+            reply.answers.append(answer)
+        }
+        guard positions.isEmpty else { return reply }
+        reply.shards = replicator.configurations.wideShards.map { replica($0.shard) }.map {
+            FeedPosition(in: $0.feedLog, at: $0.holding == .whole ? $0.log.commit : FeedReply.notHeld)
+        }
+        return reply
+    }
+
+    private func answer(_ position: FeedPosition, bytesMax: Int) -> FeedAnswer {
+        if let junction = backlog?.junction(at: position) { return .junction(junction) }
+        if let entries = backlog?.entries(after: position, bytesMax: bytesMax, skipsHoles: has(.feedAcrossHoles)),
+            !entries.isEmpty
+        {
+            return .entries(entries)
+        }
+        guard let replica = replicator.replicasBySlot[position.log.shard.index] else { return .unknown }
+        if replica.feedLog.shape > position.log.shape { return .lost }
+        guard replica.feedLog == position.log, replica.holding == .whole, replica.log.commit >= position.version else {
+            return .unknown
+        }
+        return replica.log.commit == position.version ? .entries([]) : .lost
+    }
+
+    // MARK: The lease
+
+    private func extendLease(by span: Duration) {
+        guard !replicator.isGateway else { return }
+        followedUntil = max(followedUntil, now + span)
+        guard backlog == nil else { return }
+        backlog = FeedBacklog(bytesMax: service.settings.feedBytesMax, burstBytesMax: service.settings.feedBurstBytesMax)
+    }
+
+    /// Earlier releases, which would not understand the message, are in no ring that has wide shards.
+    func announce(to node: NodeID) {
+        guard backlog != nil, !replicator.configurations.wideShards.isEmpty else { return }
+        send(.feed(.followed(milliseconds: UInt32(clamping: followedUntil.since(now).wholeMilliseconds))), to: node)
+    }
+
+    func onMessage(_ message: FeedMessage) {
+        switch message {
+        case .followed(let milliseconds): extendLease(by: min(.milliseconds(milliseconds), lease))
+        case .holdCuts: clock.hold()
+        }
+    }
+
+    // MARK: Events
+
+    func onTick() {
+        guard let backlog else { return }
+        guard now < followedUntil else { return self.backlog = nil }
+        backlog.dropAll(olderThan: lease, now: now)
+        clock.onTick()
+    }
+
+    func onResume(of replica: Replica) { if isFollowed { clock.mark(replica) } }
+
+    func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {
+        guard let backlog, replica.isWide, replica.holding == .whole else { return }
+        backlog.add(entry.logged, after: previous, in: replica.feedLog, now: now)
+    }
+
+    /// Only a node that has missed no epoch of the old shards knows where their logs end.
+    func onReshape(from old: [Replica], to new: [Replica]) {
+        let configurations: [Configuration] = new.compactMap(\.configuration)
+        let ends: [FeedPosition] = old.compactMap { replica in
+            let end: Version? = configurations.lazy.compactMap { $0.end(of: replica) }.first
+            return end.map { FeedPosition(in: replica.feedLog, at: has(.endFeedAtOwnPosition) ? replica.log.commit : $0) }
+        }
+        guard let backlog, ends.count == old.count, let first = configurations.first(where: { $0.epoch == $0.shapeEpoch }),
+            old.count == max(first.parts.count, 1), configurations.allSatisfy({ $0.shapeEpoch == first.epoch })
+        else { return }
+        backlog.add(FeedAnswer.Junction(ends: ends, starts: new.map { FeedPosition(in: $0.feedLog, at: first.base) }), now: now)
+    }
+}
+
+extension Replica {
+    fileprivate var feedLog: FeedPosition.Log { FeedPosition.Log(shard: shard, shape: configuration?.shapeEpoch ?? 0) }
+}

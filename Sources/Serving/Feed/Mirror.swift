@@ -1,0 +1,87 @@
+import TorcBase
+import TorcEngine
+import TorcModel
+import TorcReplication
+import TorcWire
+
+/// What the leaders of a standby do differently: they apply the writes of its follower, and refuse all others
+/// (docs/design/feed.md#the-standby).
+///
+/// Invariant: a write of the follower never takes effect after one with a higher serial. It is valid only in the epoch that it names, so
+/// the leader's memory is enough for that.
+final class Mirror: ServingPart {
+    private static let reason: String = "this ring has just become a standby, and takes no writes"
+
+    private var serials: [ShardID: UInt64] = [:]
+
+    /// Why a write cannot be appended. Clients seldom get this far, since their own node refuses them.
+    func refusal(of request: ForwardedRequest, _ replica: Replica) -> Outcome? {
+        if case .mirror(let write) = request.operation { return accepts(write, replica) ? nil : .refused(.interrupted) }
+        guard service.parameters.isStandby else { return nil }
+        func mayChange(_ name: [UInt8]) -> Bool {
+            OwnEntry.isName(name) || Space(of: name, in: request.slot) == .scripts && Space.isScript(name)
+        }
+        return switch request.operation {
+        case .write: mayChange(request.key) ? nil : .busy(Self.reason)
+        case .batch(let items): items.allSatisfy { mayChange($0.key) } ? nil : .busy(Self.reason)
+        case .procedure(let procedure): procedure.isOfReadOnlyClient ? nil : .busy(Self.reason)
+        // A transaction aborts on this outcome. The steps that end one go ahead.
+        case .crossSlot(.prepare), .crossSlot(.decide), .crossSlot(.bundle(.prepare)): .full(Self.reason)
+        case .get, .query, .relocation, .crossSlot, .mirror: nil
+        }
+    }
+
+    private func accepts(_ write: MirrorWrite, _ replica: Replica) -> Bool {
+        service.parameters.standby == .yes && replica.isWide && write.epoch == replica.epoch
+            && write.serial >= serials[replica.shard] ?? 0 && write.changes.allSatisfy { replica.holds($0.slot) }
+            && write.flushed.allSatisfy { $0.slot.map(replica.holds) != false }
+    }
+
+    /// Changes nothing if a patch does not fit.
+    func compute(_ write: MirrorWrite, in slot: Slot, _ version: Version, _ replica: Replica) -> Computation {
+        serials[replica.shard] = write.serial
+        let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
+        let draft: Draft = view.draft
+        defer { draft.end() }
+        write.flushed.forEach(draft.flush)
+        for change in write.changes {
+            let name: [UInt8] = write.mask.translate(name: change.name, in: change.slot)
+            guard let effect = effect(of: change, named: name, in: write) else {
+                // A cold base makes the write run again, so its other bases are fetched too.
+                if cold.hasMissed { continue }
+                return Computation(change: .nothing, answer: .refused(.damaged))
+            }
+            if keyspace.mayBeFlushing(change.slot), let database = Database(of: name, in: change.slot),
+                draft.flushVersion(of: database) == .zero
+            {
+                writeSets.noteFlush(of: database, in: view)
+            }
+            draft.make(LogEntry.KeyedChange(key: name, change: effect, slot: change.slot))
+        }
+        // The source deletes its own garbage, and the feed brings those deletions.
+        if write.kind != .copy, draft.makesPages || writeSets.mustSeeHeads(replica) { _ = draft.updateTimers() }
+        writeSets.finish(of: replica, findsGarbage: write.kind == .copy)
+        // Readers that have fetched a part of their keys start again.
+        for held in reservations.all(in: replica) where !held.isPrepared && held.otherSlots == nil {
+            reservations.end(held, replica)
+        }
+        return Computation(change: draft.change, answer: .written())
+    }
+
+    private func effect(of change: MirrorChange, named name: [UInt8], in write: MirrorWrite) -> LogEntry.Change? {
+        switch change.action {
+        case .delete: return .delete
+        case .set(let content): return .set(write.mask.translate(content), expiry: change.expiry)
+        case .patch(let patches, let isCollection):
+            guard let stored = keyspace.verifiedEntryOrExpired(name, in: change.slot) else { return nil }
+            var value: [UInt8]? = write.mask.translate(stored.content).bytes
+            let isApplied: Bool =
+                write.kind == .repeatedChanges && patches.last.map { Patch.isResult(value ?? [], of: $0) } == true
+            for patch in patches where !isApplied { value = value.flatMap { Patch.result(of: patch, over: $0) } }
+            guard let content = value.map({ Content($0, isCollection: isCollection) }),
+                !isCollection || name.withUnsafeBytes({ SlotPiece.head(content, under: $0, in: change.slot) }) != nil
+            else { return nil }
+            return .set(write.mask.translate(content), expiry: change.expiry)
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import TorcBase
+import TorcCluster
+import TorcCoordination
+import TorcFeed
+import TorcModel
+
+/// Follows the change feed as `torc archive` does, asking any node each time, and keeps a copy of all slots by it. The model stands in for
+/// the snapshot.
+final class FeedWorkload: SideWorkload {
+    /// So many nodes in a row are asked before the follower starts again.
+    private static let attemptsMax: Int = 30
+
+    private var cursor: FeedCursor?
+    private var tables: [[FeedPosition]] = []
+    /// The shards in the first of `tables`.
+    private var shards: [Slot: ShardID] = [:]
+    private var losses: [FeedPosition: Int] = [:]
+    private var content: BackupWorkload.Content = [:]
+    private var versions: [Slot: Version] = [:]
+    private(set) var pointCount: Int = 0
+    private(set) var junctionCount: Int = 0
+    private(set) var gapCount: Int = 0
+
+    init(_ world: World) { super.init(world, number: 46) }
+
+    func start() {
+        clients.send(pause: .milliseconds(40)) { [unowned self] node, token in
+            if let process = node.process, process.replicator.areAllShardsWide {
+                cursor == nil ? begin(at: process) : poll(process)
+            }
+            clients.answered(token, with: .notFound)
+        } hear: { [unowned self] _ in
+            start()
+        }
+    }
+
+    private func begin(at node: RingNode) {
+        if tables.count >= Self.attemptsMax { tables = [] }
+        if tables.isEmpty { for slot in world.slots { shards[slot] = node.replicator.shard(of: slot) } }
+        tables.append(node.service.feed.reply(to: []).shards)
+        guard let progress = FeedProgress(tables: tables) else { return }
+        (cursor, tables, losses) = (FeedCursor(at: progress), [], [:])
+        for slot in world.slots {
+            let version: Version = progress.logs.first { $0.position.log.shard == shards[slot] }?.position.version ?? .zero
+            (versions[slot], content[slot]) = (version, records(of: slot, at: version))
+        }
+    }
+
+    private func poll(_ node: RingNode) {
+        guard var current = cursor.take(), case let wanted = current.wanted else { return }
+        for (position, answer) in zip(wanted, node.service.feed.reply(to: wanted).answers) {
+            if current.take(answer, after: position), case .junction = answer { junctionCount += 1 }
+            if answer == .lost { losses[position, default: 0] += 1 }
+            guard losses[position, default: 0] < Self.attemptsMax else { return gapCount += 1 }
+        }
+        while let chunk = current.next() {
+            if world.slots.allSatisfy(isIntact) { check(chunk) }
+            // A follower that restarts has only this.
+            if clients.random.chance(permille: 50) { return cursor = FeedCursor(at: chunk.progress) }
+        }
+        cursor = current
+    }
+
+    private func records(of slot: Slot, at version: Version) -> [[UInt8]: Entry] {
+        guard let model = world.checks.model(of: slot) else { return [:] }
+        let names: [[UInt8]] = model.states.keys.filter { name in name.withUnsafeBytes { SlotPiece.carries($0, in: slot) } }
+        return names.reduce(into: [:]) { $0[$1] = model.entry(of: $1, at: version) }
+    }
+
+    private static func areEqual(_ one: Entry?, _ other: Entry?) -> Bool {
+        one?.version == other?.version && one?.value == other?.value && one?.expiry == other?.expiry
+    }
+
+    private func check(_ chunk: FeedChunk) {
+        for record in (try? chunk.decodedRecords()) ?? [] where record.kind != .flush {
+            let (slot, old): (Slot, Entry?) = (record.slot, content[record.slot]?[record.name])
+            let model: SlotModel? = world.checks.model(of: slot)
+            let new: Entry? = try? record.applied(to: old)
+            guard record.version >= versions[slot] ?? .zero,
+                Self.areEqual(old, model?.entry(of: record.name, at: Version(rawValue: record.version.rawValue - 1))),
+                Self.areEqual(new, model?.entry(of: record.name, at: record.version))
+            else { return world.fail(.feed, "the change \(record.version) of slot \(slot) does not follow what came before") }
+            (content[slot, default: [:]][record.name], versions[slot]) = (new, record.version)
+        }
+        guard let point = chunk.point, point.isConsistent else { return }
+        pointCount += 1
+        for slot in world.slots {
+            let (has, wanted): ([[UInt8]: Entry], [[UInt8]: Entry]) = (
+                content[slot] ?? [:], records(of: slot, at: versions[slot] ?? .zero)
+            )
+            guard has.count == wanted.count, has.allSatisfy({ Self.areEqual($1, wanted[$0]) }) else {
+                return world.fail(.feed, "slot \(slot) lacks changes at cut \(point.cut)")
+            }
+        }
+        if let problem = world.crossSlot?.problem(ofBackup: content, since: .zero) {
+            world.fail(.feed, "the point at cut \(point.cut) \(problem)")
+        }
+    }
+}

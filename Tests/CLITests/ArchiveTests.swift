@@ -1,0 +1,113 @@
+import Foundation
+import TorcFeed
+import TorcModel
+import XCTest
+
+@testable import torc
+
+/// Archives that are written from made-up chunks. Chunk n sets the key to n, and ends at a point at second n.
+final class ArchiveTests: XCTestCase {
+    private let key = Array("k".utf8)
+    private var folder = ""
+
+    override func setUpWithError() throws {
+        folder = NSTemporaryDirectory() + "torc-archive-\(UUID())"
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    }
+
+    override func tearDownWithError() throws { try FileManager.default.removeItem(atPath: folder) }
+
+    private func archive() throws -> Archive { try Archive(folder, in: BackupStore()) }
+    private func second(_ number: Int) -> Timestamp { Timestamp(milliseconds: UInt64(number) * 1_000) }
+
+    private func chunk(_ number: Int, isConsistent: Bool = true) -> FeedChunk {
+        let version = Version(epoch: 1, sequence: UInt64(number))
+        let position = FeedPosition(in: .init(shard: ShardID(0)!, shape: 0), at: version)
+        return FeedChunk(
+            [FeedRecord(.string, of: key, in: Slot(key: key), at: version, value: Array("\(number)".utf8))],
+            endingAt: FeedProgress([.init(at: position)]),
+            point: .init(cut: UInt64(number), time: second(number), latestWrite: second(number), isConsistent: isConsistent))
+    }
+
+    /// With an empty snapshot at cut 2.
+    private func startWriter() throws -> ArchiveWriter {
+        let writer = try ArchiveWriter(archive(), ring: "r", skipping: [])
+        var start = chunk(1)
+        start.isStart = true
+        try writer.add(start)
+        let file = try BackupFile.create("\(folder)/\(SegmentName.ofSnapshot(writer.nextSnapshot))")
+        var backup = try BackupWriter(BackupHead(ring: "r", time: second(1), slots: UInt32(Slot.count)), write: file.write)
+        for slot in Slot.all { try backup.add(SlotPiece(slot: slot, kind: .first, isLast: true, version: .zero)) }
+        try backup.finish()
+        try file.finish()
+        writer.add(snapshot: writer.nextSnapshot, at: 2)
+        return writer
+    }
+
+    private func write(_ numbers: ClosedRange<Int>, by writer: ArchiveWriter, isConsistent: Bool = true) throws {
+        for number in numbers {
+            try writer.add(chunk(number, isConsistent: isConsistent))
+            try writer.flush()
+        }
+    }
+
+    private func value(in archive: Archive, at time: Timestamp) throws -> String {
+        var found = ""
+        try archive.state(at: .at(time)).forEachEntry { item, _ in
+            found += String(decoding: item.entry.value, as: UTF8.self)
+        } progress: { _ in
+        }
+        return found
+    }
+
+    private func assertRefuses(_ time: Timestamp, saying text: String, line: UInt = #line) {
+        XCTAssertThrowsError(try value(in: archive(), at: time), line: line) {
+            XCTAssertTrue("\($0)".contains(text), "\($0)", line: line)
+        }
+    }
+
+    func test_smallSegments_areJoined_alsoUnderAReaderThatHasListedThem() throws {
+        let writer = try startWriter()
+        try write(2...100, by: writer)
+        let early = try archive()
+        try write(101...160, by: writer)
+        while try writer.deleteObsoleteFile() {}
+        XCTAssertLessThan(try FileManager.default.contentsOfDirectory(atPath: folder).count, 15)
+        XCTAssertEqual(try value(in: early, at: second(70)), "70")
+        XCTAssertEqual(try value(in: archive(), at: Timestamp(milliseconds: 155_999)), "155")
+        try archive().checkAllFiles()
+    }
+
+    func test_time_beforeTheSnapshotOrOverASecondAfterItsPoint_isRefused() throws {
+        let writer = try startWriter()
+        try write(2...3, by: writer)
+        try write(4...6, by: writer, isConsistent: false)
+        try write(7...7, by: writer)
+        XCTAssertEqual(try value(in: archive(), at: second(4)), "3")
+        assertRefuses(second(1), saying: "1970-01-01T00:00:02.000Z to 1970-01-01T00:00:07.000Z")
+        assertRefuses(second(5), saying: "1970-01-01T00:00:03.000Z or 1970-01-01T00:00:07.000Z")
+    }
+
+    func test_writer_goesOnWhereTheFilesEnd_andSegmentsOfTwoWritersAreRefused() throws {
+        let writer = try startWriter()
+        try write(2...3, by: writer)
+        let rival = try ArchiveWriter(archive(), ring: "r", skipping: [])
+        XCTAssertEqual(rival.progress, chunk(3).progress)
+        XCTAssertNil(try ArchiveWriter(archive(), ring: "r", skipping: [1]).progress)
+        try write(4...4, by: writer)
+        let first = try XCTUnwrap(archive().catalog.segments.last)
+        try write(5...6, by: rival)
+        try FileManager.default.removeItem(atPath: "\(folder)/\(try XCTUnwrap(rival.catalog.segments.dropLast().last))")
+        XCTAssertTrue(try archive().catalog.segments.contains(first))
+        assertRefuses(second(6), saying: "two programs")
+    }
+
+    func test_restoreTime_takesRFC3339WithAZone() {
+        let cases: [String: UInt64?] = [
+            "1970-01-01T00:00:02Z": 2_000, "1970-01-01 01:00:02.5+01:00": 2_500, "1969-12-31t23:30:00.123456-00:30": 123,
+            "1970-01-01T00:00:02": nil, "1970-04-31T00:00:00Z": nil, "1970-01-01T00:00:02.Z": nil, "1960-01-01T00:00:00Z": nil,
+            "Z": nil,
+        ]
+        for (text, time) in cases { XCTAssertEqual(RestoreTime(text), time.map { .at(Timestamp(milliseconds: $0)) }, text) }
+    }
+}

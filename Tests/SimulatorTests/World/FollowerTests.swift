@@ -1,0 +1,23 @@
+import TorcBase
+import TorcModel
+import XCTest
+
+@testable import TorcSimulator
+
+final class FollowerTests: XCTestCase {
+    /// The sweeps check what a follower gets. This checks that it gets on, and needs no second snapshot.
+    func test_follower_crossesSplitsAndMerges_withoutAGap() throws {
+        var junctions = 0
+        for seed: UInt64 in [1, 2, 3, 4, 6, 7] {
+            var request = PlanRequest(seed: seed)
+            (request.faults, request.nodes, request.span) = ([.join, .leave, .across, .reshape, .feed], 3, .seconds(15))
+            let world = World(Plan.made(by: request))
+            XCTAssertNil(world.run(), "seed \(seed)")
+            let follower = try XCTUnwrap(world.follower)
+            XCTAssertEqual(follower.gapCount, 0, "seed \(seed)")
+            XCTAssertGreaterThan(follower.pointCount, 20, "seed \(seed)")
+            junctions += follower.junctionCount
+        }
+        XCTAssertGreaterThan(junctions, 0)
+    }
+}
