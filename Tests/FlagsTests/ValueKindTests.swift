@@ -14,9 +14,10 @@ final class ValueKindTests: XCTestCase {
         reads(.duration, "30s", .seconds(30))
         reads(.duration, "1m", .seconds(60))
         reads(.duration, "2h", .seconds(7200))
+        reads(.duration, "7d", .seconds(604_800))
         reads(.duration, "1h1m1s1ms", .milliseconds(3_661_001))
         reads(.duration, "0", .zero)
-        for text in ["", "5", "m", "-1s", "1.5s", "1 s", "1s ", "1d", "١s", "9223372036854775807h", "1s1"] {
+        for text in ["", "5", "m", "-1s", "1.5s", "1 s", "1s ", "1w", "١s", "9223372036854775807h", "1s1"] {
             reads(.duration, text, nil)
         }
         reads(.duration, "99999999999999999999s", nil)

@@ -175,6 +175,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case markFeedAmidLocks = "mark-feed-amid-locks"
     case feedAcrossHoles = "feed-across-holes"
     case endFeedAtOwnPosition = "end-feed-at-own-position"
+    case mirrorOldSerials = "mirror-old-serials"
+    case mirrorInAnyEpoch = "mirror-in-any-epoch"
 
     // Key locks
     case servePastKeyLocks = "serve-past-key-locks"

@@ -32,8 +32,9 @@ final class Mirror: ServingPart {
     }
 
     private func accepts(_ write: MirrorWrite, _ replica: Replica) -> Bool {
-        service.parameters.standby == .yes && replica.isWide && write.epoch == replica.epoch
-            && write.serial >= serials[replica.shard] ?? 0 && write.changes.allSatisfy { replica.holds($0.slot) }
+        service.parameters.standby == .yes && replica.isWide && (write.epoch == replica.epoch || has(.mirrorInAnyEpoch))
+            && (write.serial >= serials[replica.shard] ?? 0 || has(.mirrorOldSerials))
+            && write.changes.allSatisfy { replica.holds($0.slot) }
             && write.flushed.allSatisfy { $0.slot.map(replica.holds) != false }
     }
 

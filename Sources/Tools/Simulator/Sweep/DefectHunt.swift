@@ -11,7 +11,8 @@ package struct DefectHunt: Sendable {
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
-    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests` and `DegradedNodeTests`.
+    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `StandbyTests` and
+    /// `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -22,7 +23,7 @@ package struct DefectHunt: Sendable {
         .deleteCopiedRequestIDs, .repairWithoutPatches, .releaseInLaterEpochs, .forgetSharedRequestIDs, .readPastOwnWrites,
         .forgetLoadedExpiries, .abandonParkedRequests, .ignoreDegradedNodes, .judgeNodesAlone, .degradeMajorities, .skipProbation,
         .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
-        .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing,
+        .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
     ]
 
     package let defect: Defect

@@ -1,0 +1,74 @@
+import TorcBase
+import TorcCluster
+import TorcModel
+import TorcServing
+import XCTest
+
+@testable import TorcSimulator
+
+/// A paused node of a standby may pass on a write of the follower long after later ones.
+final class StandbyTests: XCTestCase {
+    private struct Scene {
+        let ring: SettledRing
+        var world: World { ring.world }
+        var key: [UInt8] { world.keys[0] }
+        var slot: Slot { Slot(key: key) }
+        var configuration: Configuration { world.checks.model(of: slot)!.latest! }
+        var leader: Int { world.node(named: configuration.primary.node)!.number }
+        private var client = 0
+
+        init(_ defect: Defect?) {
+            ring = SettledRing(.small { ($0.isOneShard, $0.replication.defect) = (true, defect) })
+            world.run(for: .seconds(2))
+            client = (leader + 1) % 3
+        }
+
+        @discardableResult
+        func ask(_ operation: TorcModel.Operation, of key: [UInt8]) -> Outcome? {
+            for node in world.nodes { node.process?.service.parameters = Parameters([Parameter(.init(.standby), 1)]) }
+            var outcome: Outcome?
+            ring[client].receive { $0.coordinator.ask(operation, of: key, in: slot) { outcome = $0 } }
+            for _ in 0..<1_000 where outcome == nil { world.run(for: .milliseconds(3)) }
+            XCTAssertNil(world.failure)
+            return outcome
+        }
+
+        func mirror(_ value: UInt8, serial: UInt64, epoch: Epoch) {
+            var write = MirrorWrite(.changes, mask: PageMask(high: 1, low: 1))
+            write.changes = [MirrorChange(.set(Content([value], isCollection: false)), of: key, in: slot)]
+            (write.serial, write.epoch) = (serial, epoch)
+            ask(.mirror(write), of: [])
+        }
+
+        var value: [UInt8]? { if case .found(let entry)? = ask(.get, of: key) { entry.value } else { nil } }
+    }
+
+    func test_lateWrite_atTheSameLeader_changesNothing() {
+        for defect in [nil, Defect.mirrorOldSerials] {
+            let scene = Scene(defect)
+            scene.mirror(2, serial: 2, epoch: scene.configuration.epoch)
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch)
+            XCTAssertEqual(scene.value, defect == nil ? [2] : [1])
+        }
+    }
+
+    func test_lateWrite_atANewLeader_changesNothing() {
+        for defect in [nil, Defect.mirrorInAnyEpoch] {
+            let scene = Scene(defect)
+            let (epoch, leader) = (scene.configuration.epoch, scene.leader)
+            scene.mirror(2, serial: 2, epoch: epoch)
+            scene.world.perform(.crash(leader, afterEffects: nil))
+            XCTAssertTrue(scene.world.run(upTo: .seconds(10)) { scene.leader != leader })
+            scene.world.run(for: .seconds(1))
+            scene.mirror(1, serial: 1, epoch: epoch)
+            XCTAssertEqual(scene.value, defect == nil ? [2] : [1])
+        }
+    }
+
+    func test_writeOfAClient_isRefusedByTheLeader() {
+        let scene = Scene(nil)
+        scene.mirror(2, serial: 1, epoch: scene.configuration.epoch)
+        scene.ask(.write(Write(.set([3]), for: .forever)), of: scene.key)
+        XCTAssertEqual(scene.value, [2])
+    }
+}
