@@ -54,6 +54,9 @@ extension ProcedureRun {
                 throw RedisFault("ERR Write commands are not allowed from read-only scripts.")
             }
             if info.publishes { try publish(RESPCommand(words), info) } else { try carryOut(words, info) }
+            if info.replacesDatabases {
+                reply.append(ScriptFlush(time: now, command: RESPCommand(words), database: database.number))
+            }
             draft.forget(start, within: script.start)
         } catch {
             refuse(error, from: start)

@@ -11,6 +11,7 @@ import unittest
 import unittest.mock
 import urllib.request
 
+import redis
 import settings
 from followers import Bank, Follower, change_every_type, connect, content, fill_with_every_type, seconds_of, stamp, torc
 from processes import HOST, Ring, folder, until
@@ -91,6 +92,20 @@ class Restores(Base):
             self.assertIn("restored", text)
             bank.check(self, client, second - 1, second)
         self.assertLessEqual(len(set(refused)), 3, refused)
+
+    def test_history_lists_the_flushes_of_scripts_that_took_effect(self):
+        client = self.enterContext(connect(self.ring.nodes[1], db=3))
+        with self.assertRaises(redis.ResponseError):
+            client.eval("redis.call('flushall') error('undone')", 0)
+        client.eval("redis.call('flushdb') redis.call('swapdb', 4, 5)", 0)
+        client.function_load("#!lua name=tidy\nredis.register_function('tidy', function() return redis.call('flushdb') end)")
+        torc(self.ring, "-database", 6, "FCALL", "tidy", 1, "key")
+
+        def listed():
+            return set(re.findall(rf"Z  (.+) in a script by default at {HOST}:\d+", torc(self.ring, "history")))
+
+        until(lambda: len(listed()) >= 3, 20, "the flushes are listed")
+        self.assertEqual(listed(), {"FLUSHDB of database 3", "SWAPDB 4 5", "FLUSHDB of database 6"})
 
     def test_the_runbook_undoes_a_flushall(self):
         zero, one = (self.enterContext(connect(self.ring.nodes[1], db=db)) for db in (0, 1))

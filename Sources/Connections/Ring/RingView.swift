@@ -81,7 +81,7 @@ package protocol RingView: AnyObject {
     /// True if some member may run 0.2.0.
     var mayHaveOlderNodes: Bool { get }
     /// Records a FLUSHDB, FLUSHALL or SWAPDB in the log and in the ring's history.
-    func noteFlush(_ command: String, user: String, address: String)
+    func noteFlush(_ command: String, at time: Timestamp, user: String, address: String)
     /// Nil unless the ring's shards are wide.
     func feed(after positions: [FeedPosition]) -> FeedReply?
     /// Changes the ring's settings, and calls `take` with the result.

@@ -24,7 +24,7 @@ package struct ProcedureReply {
         case rest(Rest)
     }
 
-    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event }
+    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event, flush }
     package static var headBytes: Int { 5 }
 
     package private(set) var bytes: [UInt8]
@@ -73,10 +73,21 @@ package struct ProcedureReply {
     /// What a script was not allowed to do, for the log of its coordinator. These come last.
     package mutating func append(denial: [UInt8]) { denial.withUnsafeBytes { append(.denial, $0) } }
 
-    package var denials: [ArraySlice<UInt8>] {
+    package var denials: [ArraySlice<UInt8>] { pieces(of: .denial) }
+
+    package mutating func append(_ flush: ScriptFlush) { append(.flush, flush) }
+
+    package var scriptFlushes: [ScriptFlush] {
+        pieces(of: .flush).compactMap { piece in
+            var reader: ByteReader = ByteReader(Array(piece))
+            return try? ScriptFlush(from: &reader)
+        }
+    }
+
+    private func pieces(of wanted: Kind) -> [ArraySlice<UInt8>] {
         var (reader, found) = (ByteReader(bytes), [ArraySlice<UInt8>]())
         while let kind = try? reader.readUInt8(), let piece = try? reader.readRange(max: bytes.count) {
-            if kind == Kind.denial.rawValue { found.append(bytes[piece]) }
+            if kind == wanted.rawValue { found.append(bytes[piece]) }
         }
         return found
     }

@@ -27,6 +27,8 @@ package final class CommandInfo: Sendable {
     package let keyStep: Int
     /// Whether it may name a second database: MOVE, COPY and SWAPDB.
     let mayRelocate: Bool
+    /// FLUSHDB, FLUSHALL and SWAPDB.
+    package let replacesDatabases: Bool
     /// Whether it creates nothing but strings, and neither waits nor replies in pieces.
     package let isOnStrings: Bool
     /// Whether what it does is said by its first argument.
@@ -72,6 +74,7 @@ package final class CommandInfo: Sendable {
         hasHiddenKeys = ["sort", "sort_ro"].contains(page.name)
         isContainer = !page.beneath.isEmpty
         mayRelocate = ["copy", "move", "swapdb"].contains(page.name)
+        replacesDatabases = ["flushdb", "flushall", "swapdb"].contains(page.name)
         switch kind {
         case .data, .script: isForSeries = !isContainer && !mayRelocate
         case .node, .session: isForSeries = false

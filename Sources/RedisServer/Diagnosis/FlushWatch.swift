@@ -1,8 +1,8 @@
+import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// Reports each FLUSHDB, FLUSHALL and SWAPDB that a client sends. That happens before the command takes effect, so the reported time
-/// is one to which an archive can go back.
+/// Reports each FLUSHDB, FLUSHALL and SWAPDB. The reported time lies before the command takes effect, so an archive can go back to it.
 enum FlushWatch {
     private static let flushDatabase: Int = place(of: "flushdb")
     private static let flushAll: Int = place(of: "flushall")
@@ -11,18 +11,39 @@ enum FlushWatch {
 
     private static func place(of name: String) -> Int { CommandTable.find(ArraySlice(name.utf8))?.place ?? -2 }
 
+    /// Reports a command that a client has just sent.
     static func observe(_ command: RESPCommand, of conversation: RedisConversation) {
-        let text: String
-        switch conversation.session.lastCommand {
-        case flushDatabase where NodeCommand.isFlush(command):
-            text = "FLUSHDB of database \(conversation.session.database.number)"
-        case flushAll where NodeCommand.isFlush(command): text = "FLUSHALL"
-        case swap:
-            guard command.count == 3, let one = try? command.database(1), let other = try? command.database(2) else { return }
-            text = "SWAPDB \(one.number) \(other.number)"
-        default: return
+        let place: Int = conversation.session.lastCommand
+        guard place == flushDatabase || place == flushAll || place == swap,
+            let text = text(of: command, at: place, database: conversation.session.database.number),
+            let ring = conversation.clients.ring
+        else { return }
+        ring.noteFlush(text, at: ring.time, user: conversation.user.prefix(userBytesMax).text, address: conversation.address)
+    }
+
+    /// Reports what the scripts of a procedure have run.
+    static func observe(
+        _ outcome: Outcome, of procedure: Procedure, sentOn connection: @autoclosure () -> ClientConnection?,
+        to ring: (any RingView)?
+    ) {
+        guard !procedure.scripts.isEmpty, let flushes = outcome.procedureReply?.scriptFlushes else { return }
+        for flush in flushes {
+            guard let place = CommandTable.find(flush.command)?.place,
+                let text = text(of: flush.command, at: place, database: flush.database)
+            else { continue }
+            let sender: ClientConnection? = connection()
+            ring?.noteFlush(
+                "\(text) in a script", at: flush.time, user: sender?.user.prefix(userBytesMax).text ?? "?",
+                address: sender?.remoteAddress?.description ?? "a closed connection")
         }
-        conversation.clients.ring?.noteFlush(
-            text, user: conversation.user.prefix(userBytesMax).text, address: "\(conversation.address)")
+    }
+
+    /// Nil if the arguments are wrong.
+    private static func text(of command: RESPCommand, at place: Int, database: UInt8) -> String? {
+        guard place == swap else {
+            return !NodeCommand.isFlush(command) ? nil : place == flushAll ? "FLUSHALL" : "FLUSHDB of database \(database)"
+        }
+        guard command.count == 3, let one = try? command.database(1), let other = try? command.database(2) else { return nil }
+        return "SWAPDB \(one.number) \(other.number)"
     }
 }

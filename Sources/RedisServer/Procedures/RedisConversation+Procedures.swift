@@ -139,7 +139,7 @@ extension RedisConversation {
 
     func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {
         prepared.note(outcome)
-        noteDenials(in: outcome, of: prepared.procedure)
+        noteScriptReports(in: outcome, of: prepared.procedure)
         var writer = RESPWriter(prepared.procedure.version)
         prepared.call.write(outcome, at: now, to: &writer, serve: serve)
         noteError(writer.output, place: nil)

@@ -155,7 +155,7 @@ extension RedisConversation {
     }
 
     func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {
-        noteDenials(in: outcome, of: series.procedure)
+        noteScriptReports(in: outcome, of: series.procedure)
         let pieces: Output = takePieces(of: sequence)
         var writer = RESPWriter(series.procedure.version)
         var count = series.procedure.commands.count

@@ -9,7 +9,21 @@ import TorcRedis
 /// The same goes for a function that was called over JSON or HTTP.
 extension RedisNode {
     func addOrphan(_ open: RedisConversation.Open, token: UInt64) {
-        clients.orphans[token] = { [unowned self] in completeOrphan(open, with: $0) }
+        let connection: ClientConnection? = clients.connection(at: ClientToken(rawValue: token).place)
+        clients.orphans[token] = { [unowned self, weak connection] outcome in
+            if let procedure = Self.procedure(of: open) {
+                FlushWatch.observe(outcome, of: procedure, sentOn: connection, to: clients.ring)
+            }
+            completeOrphan(open, with: outcome)
+        }
+    }
+
+    private static func procedure(of open: RedisConversation.Open) -> Procedure? {
+        switch open {
+        case .procedure(let prepared, _, _): prepared.procedure
+        case .series(let series): series.procedure
+        default: nil
+        }
     }
 
     private func completeOrphan(_ open: RedisConversation.Open, with outcome: Outcome) {

@@ -41,8 +41,10 @@ extension RedisConversation {
         say(writer.output)
     }
 
-    /// Logs the ACL denials that the client's scripts met at the leader.
-    func noteDenials(in outcome: Outcome, of procedure: Procedure) {
+    /// Logs the flushes that the client's scripts ran at the leader, and the ACL denials that they met.
+    func noteScriptReports(in outcome: Outcome, of procedure: Procedure) {
+        guard !procedure.scripts.isEmpty else { return }
+        FlushWatch.observe(outcome, of: procedure, sentOn: clients.connection(at: place), to: clients.ring)
         guard procedure.rights != nil else { return }
         for denial in outcome.procedureReply?.denials.compactMap(Denial.init(bytes:)) ?? [] {
             clients.access.note(denial, in: .lua, at: place)

@@ -89,7 +89,7 @@ extension TorcNode: RingView {
     func averageTTL(of database: Database) -> UInt64 { ringNode.service.keyQueries.averageTTL(of: database) }
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
 
-    func noteFlush(_ command: String, user: String, address: String) {
+    func noteFlush(_ command: String, at time: Timestamp, user: String, address: String) {
         let item: FlushLog.Item = FlushLog.Item(time: time, command: command, user: user, address: address)
         log.unrecorded.info("\(user) at \(address) sends \(command)")
         ringNode.history.flushes.add(item)
