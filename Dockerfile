@@ -1,4 +1,4 @@
-# An image of Torc: docs/containers.md.
+# An image of Torc: docs/getting-started/containers.md.
 
 FROM debian:bookworm-slim AS base
 # The Helm chart asks the Kubernetes API with curl.

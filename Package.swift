@@ -2,7 +2,7 @@
 import Foundation
 import PackageDescription
 
-/// Which branches and calls of a node are frequent. scripts/train renews the file (docs/bench-suite.md#the-profile).
+/// Which branches and calls of a node are frequent. scripts/train renews the file (docs/design/benchmarks.md#the-profile).
 #if compiler(>=6.3)
     let profileFlags: [String] = [
         "-Xfrontend", "-ir-profile-use=\(Context.packageDirectory)/Sources/torc-node.profdata",
@@ -19,7 +19,7 @@ import PackageDescription
 let swift: [SwiftSetting] = [
     .enableUpcomingFeature("ExistentialAny"),
     // With its internal names visible, as tests have it, a node takes a sixth fewer instructions for a request than without:
-    // the compiler of Swift 6.3 then inlines what crosses modules, and counts fewer references (docs/bench-suite.md).
+    // the compiler of Swift 6.3 then inlines what crosses modules, and counts fewer references (docs/design/benchmarks.md).
     // Cross-module optimization specializes generic code for the modules that call it.
     .unsafeFlags(
         ["-enforce-exclusivity=unchecked", "-enable-testing", "-cross-module-optimization"], .when(configuration: .release)),

@@ -1,4 +1,4 @@
-# A ring of three nodes: docker compose up. More of them: --scale more=2 (docs/containers.md).
+# A ring of three nodes: docker compose up. More of them: --scale more=2 (docs/getting-started/containers.md).
 x-node: &node
   # torc1 builds it for all.
   image: torc
@@ -14,7 +14,7 @@ services:
     command: [-id, torc1]
     environment: &environment
       TORC_JOIN: torc1:8081,torc2:8081,torc3:8081
-      # For applications in this network: docs/sentinel.md.
+      # For applications in this network: docs/using/clients.md.
       TORC_SENTINEL_ADDR: 0.0.0.0:26379
     ports: ["127.0.0.1:8081:8081"]
     volumes: ["torc1:/data"]

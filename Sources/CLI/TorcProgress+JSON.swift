@@ -2,7 +2,7 @@ import TorcClient
 import TorcProtocol
 
 extension TorcProgress {
-    /// One JSON object, its fields always in this order (docs/resizing.md).
+    /// One JSON object, its fields always in this order (docs/operating/resizing.md).
     var jsonText: [UInt8] {
         var text = JSONObject()
         text.add("copies", plan.map { Int(clamping: $0.copies) })

@@ -24,7 +24,7 @@ package struct Answer: Sendable {
     /// Whether the node did not let the request in, and so has not looked whether the ring knows it already.
     var isTurnedAway: Bool { error.map { $0.denial != nil || $0.message.hasPrefix("TRYAGAIN") } ?? false }
 
-    /// The public protocol says by the first words of an error what kind it is (docs/json.md).
+    /// The public protocol says by the first words of an error what kind it is (docs/using/json.md).
     private static func code(of message: String) -> TorcError.Code {
         if message.hasPrefix("busy") || message.hasPrefix("TRYAGAIN") { return .busy }
         // It may end with words of the request.

@@ -3,7 +3,7 @@ import TorcModel
 /// Which node leads which slot, as this client knows it. A hint: every node serves every key, so where it is wrong a request
 /// takes one hop more, and no request waits for it.
 ///
-/// - **All of it** comes from one question, SLOTS (docs/json.md), which a node answers from what it knows itself. It goes out behind
+/// - **All of it** comes from one request, SLOTS (docs/using/json.md), which a node answers by itself. It goes out behind
 ///   the second request of a client: one that makes a single request pays nothing.
 /// - **A change** shows in answers: each names the node that served it. Where that is another than the map says, the slot has a
 ///   new leader, and the next request of that slot goes there.

@@ -3,7 +3,7 @@ import TorcConnections
 import TorcProtocol
 import TorcUV
 
-/// Streams the ring's status to its watchers every second (`GET /cluster/events`, docs/http-admin.md).
+/// Streams the ring's status to its watchers every second (`GET /cluster/events`, docs/reference/admin-api.md).
 ///
 /// The status is requested once for all watchers, through one of their connections, and only while there are any.
 ///

@@ -153,7 +153,7 @@ package final class HTTPNode: ProtocolServer {
           GET /metrics                             for Prometheus
           GET /healthz                             whether this node serves its keys
 
-        A browser shows the ring here. docs/http.md has the rest.
+        A browser shows the ring here. docs/using/http.md has the rest.
 
         """
     }

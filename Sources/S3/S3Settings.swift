@@ -1,7 +1,7 @@
 import Glibc
 import TorcBase
 
-/// Where the object store is and how to log in, from the variables and files that AWS's own tools use (docs/backup.md#s3).
+/// Where the object store is and how to log in, from the variables and files of AWS's tools (docs/operating/backup.md#s3).
 ///
 /// Invariant: no error quotes a value, since any of them may be a misplaced secret.
 package struct S3Settings {

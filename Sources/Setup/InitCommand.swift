@@ -3,7 +3,7 @@ import TorcConsole
 import TorcCrypto
 import TorcProtocol
 
-/// INIT: writes a folder for each new machine of a ring, with all that belongs in its /etc/torc (docs/install.md).
+/// INIT: writes a folder for each new machine of a ring, with its /etc/torc (docs/getting-started/install.md).
 ///
 /// Invariant: it overwrites nothing, only its user can read what it writes, and a failure removes what it has written.
 package struct InitCommand {

@@ -1,5 +1,5 @@
 """Where Torc's replies may differ from those of redis-server: the whole list. Each entry names the commands it is for,
-why it is so, and the section of docs/redis.md that says so; `same` is told both replies as trees and says whether they
+why it is so, and the section of docs/reference/differences.md that says so; `same` is told both replies as trees and says whether they
 are alike but for that. No entry may hide a whole command: what it lets pass is compared in everything else."""
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -70,21 +70,21 @@ def _same_form(args, redis, torc):
 
 TABLE = [
     Allowed('order', ('HGETALL', 'HKEYS', 'HVALS', 'SMEMBERS', 'SINTER', 'SUNION', 'SDIFF', 'SPOP', 'HSCAN', 'SSCAN', 'ZSCAN'),
-            'each server has a hash function of its own', 'how it is tested', _any_order),
-    Allowed('drawn', ('HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER'), 'each server draws by itself', 'how it is tested', _same_form),
+            'each server has a hash function of its own', 'collections', _any_order),
+    Allowed('drawn', ('HRANDFIELD', 'SRANDMEMBER', 'ZRANDMEMBER'), 'each server draws by itself', 'collections', _same_form),
     Allowed('clock', ('TTL', 'PTTL', 'EXPIRETIME', 'PEXPIRETIME'),
-            'the two servers ran the command some milliseconds apart', 'how it is tested', _clock),
+            'the two servers ran the command some milliseconds apart', 'keys and databases', _clock),
     Allowed('greeting', ('HELLO',), 'name, version, mode and connection id are those of the server that answers',
-            'hello',
-            _but_fields(b'server', b'version', b'id', b'mode')),
-    Allowed('connection-id', ('CLIENT ID',), 'ids of connections are given by each server', 'client', _both_whole),
-    Allowed('encoding', ('OBJECT ENCODING',), 'Redis says how the value was made, Torc how it looks', 'object',
-            _encodings),
-    Allowed('refcount', ('OBJECT REFCOUNT', 'OBJECT IDLETIME'), 'Torc shares no values', 'object', _both_whole),
-    Allowed('memory', ('MEMORY USAGE',), 'a key takes another amount of memory in each server', 'memory', _both_whole),
+            'connections', _but_fields(b'server', b'version', b'id', b'mode')),
+    Allowed('connection-id', ('CLIENT ID',), 'ids of connections are given by each server', 'connections', _both_whole),
+    Allowed('encoding', ('OBJECT ENCODING',), 'Redis says how the value was made, Torc how it looks',
+            'keys and databases', _encodings),
+    Allowed('refcount', ('OBJECT REFCOUNT', 'OBJECT IDLETIME'), 'Torc shares no values', 'keys and databases', _both_whole),
+    Allowed('memory', ('MEMORY USAGE',), 'a key takes another amount of memory in each server', 'keys and databases',
+            _both_whole),
     Allowed('help', ('OBJECT HELP', 'CLIENT HELP', 'CONFIG HELP', 'COMMAND HELP', 'CLUSTER HELP', 'LATENCY HELP',
-                     'MEMORY HELP', 'SCRIPT HELP'), 'lists what each server has', 'help', _both_texts),
-    Allowed('replicas', ('WAIT',), 'the redis-server has no replicas', 'wait', _both_whole),
+                     'MEMORY HELP', 'SCRIPT HELP'), 'lists what each server has', 'connections', _both_texts),
+    Allowed('replicas', ('WAIT',), 'the redis-server has no replicas', 'connections', _both_whole),
 ]
 
 CONTAINERS = ('CLIENT', 'CONFIG', 'COMMAND', 'OBJECT', 'MEMORY', 'LATENCY', 'CLUSTER', 'SCRIPT')

@@ -16,7 +16,7 @@ class Case:
     whole: bool = False    # begins with nothing at all on the server
     database: int = 0      # that each connection begins in
     # A script that has kept to its slot so far is trusted to, and may be overtaken in the run in which it first leaves it
-    # (docs/transactions.md). These scripts take any command, so they are not pipelined where keys have many slots.
+    # (docs/using/transactions.md). These scripts take any command, so they are not pipelined where keys have many slots.
     sends_scripts_alone: bool = False
 
 
@@ -42,7 +42,7 @@ class Maker:
         args = table[name](p)
         if name not in commands.AS_THEY_ARE and name not in commands.OF_ONE_SLOT:
             bent = p.bent(args)
-            # A value may now stand where a key belongs, and keys have a limit (docs/redis.md, limits).
+            # A value may now stand where a key belongs, and keys have a limit (docs/reference/limits.md).
             args = bent if bent == args else [arg[:4000] for arg in bent]
         self.add(p.cased(name), *args, link=link)
         # Two values near the limit would be too much for one reply of Torc.
@@ -58,7 +58,7 @@ class Maker:
             self.command(table, link)
 
     def use_scripts(self, probability):
-        """Without large values: what a script writes has a limit (docs/scripts.md)."""
+        """Without large values: what a script writes has a limit (docs/using/scripts.md)."""
         self.scripted, self.pool.large = probability, 0
 
     # Themes
@@ -122,7 +122,7 @@ class Maker:
 
     def watch(self, table):
         """Watches keys; the commands that may come before EXEC. A key that is missing then does not come and go: Torc
-        would not notice (docs/redis.md, WATCH)."""
+        would not notice (docs/reference/differences.md#transactions)."""
         keys = self.pool.keys(most=3)
         missing = self.pool.chance(0.3)
         for key in keys: self.add(*([b'DEL', key] if missing else [b'SET', key, self.pool.value()]))

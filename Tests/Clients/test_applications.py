@@ -1,5 +1,5 @@
-"""Libraries that were written for Redis do their work, also while nodes are killed. The table of docs/applications.md is what
-these tests expect, line by line."""
+"""Libraries that were written for Redis do their work, also while nodes are killed. The table of docs/using/libraries.md is what
+these tests expect, use by use."""
 import importlib.metadata
 import os
 import random
@@ -16,9 +16,9 @@ from processes import Redis, until
 
 def table():
     """The version by library and use."""
-    with open(os.path.join(settings.ROOT, 'docs', 'applications.md')) as file:
+    with open(os.path.join(settings.ROOT, 'docs/using/libraries.md')) as file:
         rows = [[cell.strip() for cell in line.split('|')[1:-1]] for line in file]
-    return {(row[0], row[2]): row[1] for row in rows if len(row) == 3 and row[1][:1].isdigit()}
+    return {(row[0], what): row[1] for row in rows if len(row) == 3 and row[1][:1].isdigit() for what in row[2].split('; ')}
 
 
 def try_out(use, addresses, database):

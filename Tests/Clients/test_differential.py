@@ -38,7 +38,8 @@ class Differential(unittest.TestCase):
 
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_every_allowed_difference_is_in_the_documents(self):
-        with open(os.path.join(settings.ROOT, 'docs', 'redis.md')) as file:
-            headings = [line.strip('# \n').lower() for line in file if line.startswith('#')]
-        for entry in allowed.TABLE: self.assertIn(entry.section, headings, entry.name)
+        with open(os.path.join(settings.ROOT, 'docs', 'reference', 'differences.md'), encoding='utf-8') as file:
+            sections = {part.split('\n')[0].lower(): part for part in file.read().split('\n## ')}
+        for entry in allowed.TABLE:
+            self.assertRegex(sections.get(entry.section, ''), rf'\b({"|".join(entry.commands)})\b', entry.name)
         self.assertEqual(len({entry.name for entry in allowed.TABLE}), len(allowed.TABLE))

@@ -97,7 +97,7 @@ class Manifests(unittest.TestCase):
         shutil.copytree(CHART, parent / 'charts' / 'torc')
         (parent / 'Chart.yaml').write_text('{apiVersion: v2, name: app, version: 1.0.0}')
         (parent / 'templates').mkdir()
-        example = Path(settings.ROOT, 'docs', 'kubernetes.md').read_text().split('```yaml\n')[1].split('```')[0]
+        example = Path(settings.ROOT, 'docs/getting-started/containers.md').read_text().split('```yaml\n')[1].split('```')[0]
         (parent / 'templates' / 'app.yaml').write_text('apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: app}\n' + example)
         resources = render({}, parent)
         self.assertEqual(resources['Deployment/app']['spec'],

@@ -1,4 +1,4 @@
-"""HTTP as curl and Python speak it, on a ring, and the examples of docs/http.md and docs/metrics.md."""
+"""HTTP as curl and Python speak it, on a ring, and the examples of docs/using/http.md and docs/reference/metrics.md."""
 import http.client
 import itertools
 import json
@@ -12,7 +12,7 @@ import settings
 from processes import HOST, Ring, until
 
 DOCS = os.path.join(os.path.dirname(__file__), '..', '..', 'docs')
-PAGES = [os.path.join(DOCS, name) for name in ('http.md', 'metrics.md')]
+PAGES = [os.path.join(DOCS, name) for name in ('using/http.md', 'reference/metrics.md')]
 
 
 def examples(path):

@@ -17,7 +17,7 @@ from protected import Papers, ProtectedRing
 
 TORC_ONLY = unittest.skipUnless(settings.target == 'torc', 'redis-server speaks no HTTP')
 NGINX = shutil.which('nginx') or shutil.which('nginx', path='/usr/sbin')
-METRICS_PAGE = Path(__file__).parents[2] / 'docs' / 'metrics.md'
+METRICS_PAGE = Path(__file__).parents[2] / 'docs' / 'reference' / 'metrics.md'
 
 
 def ask(port, method, path, body=None, **fields):
@@ -154,7 +154,7 @@ class PrometheusTests(unittest.TestCase):
         ring.order(given=re.search(r'ACL SETUSER prometheus [^`]*', text)[0].replace('PASSWORD', 'secret') + '\n')
         papers.file('torc-password', 'secret')
         shutil.copy(papers.ca, os.path.join(papers.folder, 'torc-ca.crt'))
-        shutil.copy(METRICS_PAGE.with_name('alerts.yml'), papers.folder)
+        shutil.copy(METRICS_PAGE.parents[1] / 'alerts.yml', papers.folder)
         configuration = re.sub(r'targets: \[.*\]', f'targets: ["{HOST}:{ring.nodes[0].port}"]', re.search('```yaml\n(.*?)```', text, re.DOTALL)[1])
         path = papers.file('prometheus.yml', configuration + 'global: {scrape_interval: 2s}')
         server = Listener(free_ports(1)[0])

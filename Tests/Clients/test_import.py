@@ -444,7 +444,7 @@ class Following(FollowCase):
     def test_flushes_and_swaps_are_followed_with_the_permissions_of_the_manual(self):
         source = self.source()
         fill(source)
-        with open(os.path.join(settings.ROOT, 'docs/import-follow.md')) as page: rules = re.search(r'needs `(\+psync.*?)`', page.read())[1]
+        with open(os.path.join(settings.ROOT, 'docs/getting-started/migration.md')) as page: rules = re.search(r'needs `(\+psync.*?)`', page.read())[1]
         source.ask('ACL', 'SETUSER', 'mover', 'on', '>secret', *rules.split())
         follower = self.follow(url(source, 'mover:secret@'))
         with writing(source) as await_more:

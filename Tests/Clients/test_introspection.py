@@ -360,7 +360,7 @@ class Introspection(unittest.TestCase):
                 for args in ([], [b'a'], [b'a', b'1', b'b']):
                     reply = link.ask(name.encode(), *args)
                     self.assertEqual(reply[:1], b'-')
-                    self.assertTrue(b'unknown command' in reply or b'redis.md' in reply or b'wrong number' in reply,
+                    self.assertTrue(b'unknown command' in reply or b'differences.md' in reply or b'wrong number' in reply,
                                     reply)
         self.assertEqual(link.ask(b'PING'), b'+PONG\r\n')
         link.close()

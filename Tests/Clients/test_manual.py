@@ -2,7 +2,7 @@
 
 In a `console` block, a line that begins with `$ ` is a command for bash, `> ` continues it, and the other lines are its output, where `…`
 stands for any text. Each page gets a new ring of three nodes with default flags, in place of the one that `scripts/ring` starts.
-TORC_MANUAL_PAGES=start.md,users.md runs only those pages.
+TORC_MANUAL_PAGES=first-steps.md,users.md runs only those pages.
 """
 import contextlib
 import os
@@ -16,8 +16,9 @@ import processes
 import settings
 from caches.client import reference_ring
 
+FOLDERS = [Path(settings.ROOT, 'docs', name) for name in ('getting-started', 'using', 'operating', 'reference')]
 # test_http runs the examples of http.md.
-PAGES = [Path(settings.ROOT, 'README.md'), *sorted(page for page in Path(settings.ROOT, 'docs').glob('*.md') if page.name != 'http.md')]
+PAGES = [Path(settings.ROOT, 'README.md'), *(page for folder in FOLDERS for page in sorted(folder.glob('*.md')) if page.name != 'http.md')]
 # As on a terminal. Both programs take the last of two equal flags.
 PRELUDE = 'torc() { command torc -server localhost:8081 "$@"; }; redis-cli() { command redis-cli --no-raw -p 8081 "$@"; }\n'
 

@@ -30,12 +30,13 @@ def expressions():
 class RunbookTests(unittest.TestCase):
     def test_each_alert_links_to_its_runbook_entry(self):
         with open(ALERTS, encoding='utf-8') as file: rules = file.read().split('- alert: ')[1:]
-        with open(os.path.join(DOCS, 'runbook.md'), encoding='utf-8') as file: entries = re.findall('^## (Torc.+)$', file.read(), re.MULTILINE)
+        with open(os.path.join(DOCS, 'operating', 'runbook.md'), encoding='utf-8') as file:
+            entries = re.findall('^## (Torc.+)$', file.read(), re.MULTILINE)
         names = [rule.split()[0] for rule in rules]
         self.assertTrue(names)
         self.assertCountEqual(entries, names)
         for name, rule in zip(names, rules):
-            self.assertIn(f' runbook: /usr/share/doc/torc/docs/runbook.md#{name.lower()}\n', rule)
+            self.assertIn(f' runbook: /usr/share/doc/torc/docs/operating/runbook.md#{name.lower()}\n', rule)
 
 
 @unittest.skipUnless(settings.target == 'torc', 'redis-server has no metrics')

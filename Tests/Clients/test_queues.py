@@ -1,4 +1,4 @@
-"""Job queues run their jobs while nodes fail. Only what a library promises is asked of it; scripts/measure-queues counts the rest."""
+"""Job queues run their jobs while nodes fail. Only what a library promises is asked of it; scripts/bench queues counts the rest."""
 import os
 import sys
 import time
@@ -43,7 +43,7 @@ class Queues(unittest.TestCase):
                 if not tally.breaks: self.assertEqual(tally.restarts, 0, log)
 
     def test_the_manual_names_the_versions_that_are_tested(self):
-        with open(os.path.join(settings.ROOT, 'docs', 'queues.md')) as file: page = file.read()
+        with open(os.path.join(settings.ROOT, 'docs/using/queues.md')) as file: page = file.read()
         self.assertEqual([item.name for item in library.ALL if f'| {item.name} | {item.version} |' not in page], [])
 
     @unittest.skipUnless(targets.is_torc(), 'about a ring')
@@ -79,7 +79,7 @@ class Queues(unittest.TestCase):
 
 
 class Figures(unittest.TestCase):
-    """The arithmetic of scripts/measure-queues."""
+    """The arithmetic of scripts/bench queues."""
 
     first = Incident('killed', 3, began=10, whole=15, recovered=16)
     second = Incident('paused', 3, began=16.5, whole=25, recovered=26)

@@ -1,10 +1,10 @@
 import XCTest
 
-/// What the manual says that programs can be asked: the examples of docs/json.md, on a ring of real nodes, and the flags.
+/// What the manual says that programs can be asked: the examples of docs/using/json.md, on a ring of real nodes, and the flags.
 final class DocumentedExamplesTests: IntegrationTestCase {
     /// Each is one connection: what is sent (`> `) and what is answered (`< `), in order.
     private func examples() throws -> [[Substring]] {
-        let page = Programs.package.appendingPathComponent("docs/json.md")
+        let page = Programs.package.appendingPathComponent("docs/using/json.md")
         let text = try String(contentsOf: page, encoding: .utf8)
         return text.components(separatedBy: "```torc\n").dropFirst().map { block in
             block.components(separatedBy: "\n```")[0].split(separator: "\n")
@@ -41,7 +41,7 @@ final class DocumentedExamplesTests: IntegrationTestCase {
     }
 
     func test_flagsOfTheManual_areThoseOfThePrograms() throws {
-        let page = Programs.package.appendingPathComponent("docs/commands.md")
+        let page = Programs.package.appendingPathComponent("docs/reference/command-line.md")
         let sections = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "\n## ")
         for name in ["torc-node", "torc"] {
             let section = try XCTUnwrap(sections.first { $0.hasPrefix("\(name)\n") })

@@ -1,4 +1,3 @@
-import Foundation
 import TorcFlags
 import TorcModel
 import XCTest
@@ -6,7 +5,8 @@ import XCTest
 @testable import TorcServer
 @testable import torc_node
 
-/// What holds for every row of the table of settings. Tests/Clients/test_ring_settings.py restarts a real node.
+/// What holds for every row of the table of settings. In Tests/Clients, test_ring_settings.py restarts a real node, and
+/// test_reference.py checks the manual.
 final class SettingsTableTests: XCTestCase {
     private let keys = Parameter.Name.ofRing.map { Parameter.Key($0) } + Parameter.Name.ofDatabase.map { .init($0, of: 1) }
     private var changed: [Parameter] { keys.map { Parameter($0, $0.name.spec.defaultValue + 1) } }
@@ -56,27 +56,6 @@ final class SettingsTableTests: XCTestCase {
             let value =
                 parameter.key.name == .clusterCommands ? options.clusterCommands.number : options.parameters[parameter.key]
             XCTAssertEqual(value, parameter.value, text)
-        }
-    }
-
-    func test_referencePage_matchesTheTable() throws {
-        let page = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../docs/ring-settings.md").standardized
-        let rows = try String(contentsOf: page, encoding: .utf8).split(separator: "\n").filter { $0.hasPrefix("| `") }
-        XCTAssertEqual(rows.count, keys.count)
-        for (row, key) in zip(rows, keys) {
-            let values =
-                switch key.name.spec.type {
-                case .boolean: "yes, no"
-                case .bytes: "size"
-                case .integer(let range):
-                    "\(range.lowerBound) " + (range.upperBound == .max ? "or more" : "to \(range.upperBound)")
-                case .choice(let names): names.joined(separator: ", ")
-                case .eventClasses: "letters"
-                }
-            let usual = key.defaultValue.map { Parameter(key, $0).valueText } ?? "unset"
-            let start = "| `\(key.text)` | \(usual.isEmpty ? "empty" : usual) | \(values) |"
-            XCTAssertEqual(String(row.prefix(start.count)), start)
-            XCTAssertEqual(row.contains("†"), key.name.spec.scope == .ringOrMemory, key.text)
         }
     }
 

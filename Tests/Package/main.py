@@ -1,4 +1,4 @@
-"""Runs the commands of docs/install.md on four clean machines, moves a Redis with Sentinel in under load, and upgrades and removes the
+"""Runs the commands of docs/getting-started/install.md on four clean machines, moves a Redis with Sentinel in under load, and upgrades and removes the
 package. scripts/test-package starts it, in a network namespace of its own, with the folder of a Debian system.
 """
 import contextlib
@@ -20,7 +20,7 @@ from machines import OPERATOR, Machine, make_bridge, shell
 import processes
 from processes import until
 
-with open('docs/install.md') as page: PAGE = page.read()
+with open('docs/getting-started/install.md') as page: PAGE = page.read()
 
 
 def documented(start):

@@ -7,18 +7,21 @@ import signal
 import subprocess
 import sys
 import traceback
+from pathlib import Path
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
-sys.path.insert(0, os.path.join(os.path.dirname(HERE), 'Clients'))
+sys.path.insert(1, os.path.join(os.path.dirname(HERE), 'Clients'))  # after this folder, whose module names win
 
 import alone  # noqa: E402
 import asynchronous  # noqa: E402
 import chart  # noqa: E402
 import churn  # noqa: E402
 import distance  # noqa: E402
+import manual_page  # noqa: E402
 import processes  # noqa: E402
 import reference  # noqa: E402
+import scenarios  # noqa: E402
 import scenes  # noqa: E402
 import security  # noqa: E402
 import settings  # noqa: E402
@@ -27,7 +30,8 @@ import tables  # noqa: E402
 import upkeep  # noqa: E402
 from stores import Redis8, Valkey  # noqa: E402
 
-# What docs/performance.md shows.
+MANUAL = os.path.join(ROOT, 'docs', 'reference')
+# What docs/reference/performance.md shows.
 PAGE = {'reference': reference.scene, 'distance': distance.scene, 'churn': churn.scene, 'upkeep': upkeep.scene, 'alone': alone.scene}
 SCENES = PAGE | scenes.ALL | shards.SCENES | {'idle': upkeep.idle, 'async': asynchronous.scene, 'security': security.scene}
 
@@ -76,19 +80,35 @@ def missing():
 def write(folder, report):
     os.makedirs(folder, exist_ok=True)
     with open(os.path.join(folder, 'performance.json'), 'w') as file: json.dump(report, file, indent=1)
-    tables.write(os.path.join(folder, 'performance.md'), report)
+    manual_page.write(Path(folder, 'performance.md'), manual_page.lines(report) if report['scenes'] == list(PAGE) else tables.lines(report))
     with open(os.path.join(folder, 'performance.svg'), 'w') as file: file.write(chart.svg(report))
 
 
+def publish(report: dict, out: str | None) -> None:
+    print('\n'.join(tables.lines(report)))
+    # The page shows one whole run, so a part of one never replaces it.
+    if folder := out or (report['scenes'] == list(PAGE) and not report['short'] and not report['failures'] and MANUAL):
+        write(folder, report)
+        print(f'\nbench: written to {folder}/performance.md, .svg and .json', file=sys.stderr)
+
+
 def main():
-    parser = argparse.ArgumentParser(prog='scripts/bench', allow_abbrev=False)
+    parser = argparse.ArgumentParser(prog='scripts/bench', allow_abbrev=False, add_help=False, epilog=scenarios.listing(),
+                                     description='Compares Torc with Valkey and Redis. `scripts/bench SCENARIO` measures one feature instead.',
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument('-help', '-h', '--help', action='help', help='shows this')
     parser.add_argument('-short', action='store_true', help='one short run of each: shows that it works')
     parser.add_argument('-seconds', type=float, help='length of a run (5); shorter ones are noisier')
     parser.add_argument('-runs', type=int, help='runs of each side where two are compared (5); more where the machine is noisy')
     parser.add_argument('-bin', default=os.path.join(ROOT, '.build', 'release'), help='folder of torc-node, torc and torc-sim')
-    parser.add_argument('-out', help='folder to write to; docs unless -only or -short is given')
+    parser.add_argument('-out', help='folder to write to; docs/reference unless -only or -short is given')
     parser.add_argument('-only', help=f'some of {", ".join(SCENES)}, with commas')
+    parser.add_argument('-from', dest='saved', metavar='FILE', help='measures nothing: takes the figures from this performance.json')
     options = parser.parse_args()
+    if options.saved:
+        try: report = json.loads(Path(options.saved).read_text())
+        except (OSError, ValueError) as error: parser.error(f'-from: {error}')
+        return publish(report, options.out)
     settings.short, settings.seconds, settings.binaries = options.short, options.seconds, os.path.abspath(options.bin)
     if options.runs is not None and options.runs < 1: parser.error(f'-runs: at least 1, not {options.runs}')
     settings.runs = options.runs
@@ -105,11 +125,7 @@ def main():
             traceback.print_exc()
             report['failures'].append(f'{name}: {type(error).__name__}: {error}')
         processes.end_all()
-    print('\n'.join(tables.lines(report)))
-    # The page shows one whole run, so a part of one never replaces it.
-    if folder := options.out or (not options.only and not options.short and not report['failures'] and os.path.join(ROOT, 'docs')):
-        write(folder, report)
-        print(f'\nbench: written to {folder}/performance.md, .svg and .json', file=sys.stderr)
+    publish(report, options.out)
     if report['failures']: parser.exit(1, 'bench: not measured: ' + '; '.join(report['failures']) + '\n')
 
 

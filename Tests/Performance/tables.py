@@ -1,8 +1,4 @@
-"""The report as Markdown: the part of docs/performance.md between two marks."""
-import os
-
-BEGIN, END = '<!-- begin of what scripts/bench wrote -->', '<!-- end of what scripts/bench wrote -->'
-PAGE = f'# Performance\n\n{BEGIN}\n{END}\n'
+"""The whole report as Markdown, with the goals. manual_page.py chooses what the manual shows."""
 
 
 def number(value, unit='', is_ratio=False):
@@ -42,11 +38,13 @@ def head(rows):
     return ['| ' + ' | '.join(names) + ' |', '|' + '---|' * len(names)]
 
 
-def cell(row: dict | None) -> str:
+def figure(row: dict | None) -> str:
     if not row or row['value'] is None: return '–'
     text = f'{row["value"]:.2f}' if row['is_ratio'] else f'{row["value"]:.{int(row["unit"] == "µs")}f}'
-    if row['column'].startswith('pipeline'): text += f' ({median(row["ours"]) / 1000:,.0f}k/s)'
-    return f'**{text}**' if row['reached'] else text
+    return text + f' ({median(row["ours"]) / 1000:,.0f}k/s)' if row.get('column', '').startswith('pipeline') else text
+
+
+def cell(row: dict | None) -> str: return f'**{figure(row)}**' if row and row['reached'] else figure(row)
 
 
 def matrix(rows: list[dict]) -> list[str]:
@@ -79,9 +77,13 @@ def about(report):
     if report['short']:
         lines += ['', '**This was a short run** (`scripts/bench -short`): it shows that the script works. Its numbers are no '
                   'measurement: run `scripts/bench` on a machine that does nothing else.']
-    done = [row for row in report['rows'] if row['reached'] is not None]
     if report['failures']: lines += ['', '**Not measured**, since it failed: ' + '; '.join(report['failures']) + '.']
-    lines += ['', f'{sum(row["reached"] for row in done)} of {len(done)} goals are reached.']
+    return lines
+
+
+def verdict(report: dict) -> list[str]:
+    done = [row for row in report['rows'] if row['reached'] is not None]
+    lines = ['', f'{sum(row["reached"] for row in done)} of {len(done)} goals are reached.']
     if drifts := [drift(row) for row in done if row['is_ratio'] and len(row['ours']) >= 6]:
         lines[-1] += (f' Of {len(drifts)} ratios with six rounds or more, {sum(value <= 0.1 for value in drifts)} repeat within 10 % from the first '
                       f'half of their rounds to the second; the worst differs by {max(drifts) * 100:.0f} %.')
@@ -89,7 +91,7 @@ def about(report):
 
 
 def lines(report):
-    result, names = about(report), []
+    result, names = about(report) + verdict(report), []
     for row in report['rows']:
         if row['table'] not in names: names.append(row['table'])
     for name in names:
@@ -97,12 +99,3 @@ def lines(report):
         result += ['', f'## {name}', '']
         result += matrix(rows) if 'column' in rows[0] else [*head(rows), *map(line, rows)]
     return result
-
-
-def write(path, report):
-    page = PAGE
-    if os.path.exists(path):
-        with open(path) as file: page = file.read()
-    before, rest = page.split(BEGIN, 1)
-    after = rest.split(END, 1)[1]
-    with open(path, 'w') as file: file.write('\n'.join([before + BEGIN, *lines(report), END + after]))

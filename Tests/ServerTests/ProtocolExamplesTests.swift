@@ -8,12 +8,12 @@ import XCTest
 @testable import TorcModel
 @testable import TorcProtocol
 
-/// The examples of docs/json.md, computed on a dictionary: what the page says of the protocol holds for
+/// The examples of docs/using/json.md, computed on a dictionary: what the page says of the protocol holds for
 /// this codec and the rules of writes.
 final class ProtocolExamplesTests: XCTestCase {
     /// One block of the page: what is sent on one connection, and the answers that follow each line.
     private func blocks() throws -> [[Substring]] {
-        let page = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../../docs/json.md")
+        let page = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../../docs/using/json.md")
         let lines = try String(contentsOf: page, encoding: .utf8).split(separator: "\n", omittingEmptySubsequences: false)
         var blocks: [[Substring]] = []
         var isInside = false

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Requests to a Torc node over HTTP (docs/http.md).
+/// Requests to a Torc node over HTTP (docs/using/http.md).
 struct HTTPForms {
     /// A line for each head, or nothing.
     let login: String

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Requests of Torc's own protocol (docs/json.md).
+/// Requests of Torc's own protocol (docs/using/json.md).
 enum JSONForms {
     static func template(_ verb: Verb, _ valueSize: Int, _ consistency: Consistency) -> RequestTemplate {
         var text = TemplateText()

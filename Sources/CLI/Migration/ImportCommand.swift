@@ -2,7 +2,7 @@ import TorcProtocol
 import TorcRDB
 import TorcUV
 
-/// IMPORT: copies Redis's files or a running Redis into the ring (docs/import.md).
+/// IMPORT: copies Redis's files or a running Redis into the ring (docs/getting-started/migration.md).
 ///
 /// Invariant: a snapshot is read whole, and checked against the ring, before anything is deleted or written.
 final class ImportCommand {

@@ -2,7 +2,7 @@ import TorcEngine
 import TorcModel
 import TorcRedis
 
-/// HEXPIRE and the other commands on the expiry of hash fields (docs/hash-fields.md).
+/// HEXPIRE and the other commands on the expiry of hash fields (docs/using/collections.md).
 enum FieldCommands {
     static let table: [String: Handler] = [
         "hexpire": { context throws(RedisFault) in try expire(context, .seconds) },

@@ -5,7 +5,7 @@ import TorcModel
 import TorcProtocol
 
 extension RingReport {
-    /// One JSON object, its fields always in this order (docs/http-admin.md).
+    /// One JSON object, its fields always in this order (docs/reference/admin-api.md).
     package var jsonText: [UInt8] {
         var text = JSONObject()
         switch self {

@@ -1,5 +1,5 @@
 /// The table of ring settings. Flags, the configuration file, CONFIG, `torc RING`, HTTP, JSON and backups all derive from it, and a test
-/// compares docs/ring-settings.md with it.
+/// compares docs/reference/settings.md with it.
 ///
 /// To add a setting, give it a number and a row here, and read it with `Parameters.value(of:)`.
 extension Parameter {

@@ -1,4 +1,4 @@
-/// What an operation waits for (docs/guarantees.md).
+/// What an operation waits for (docs/reference/guarantees.md).
 package enum Consistency: UInt8, Sendable, CaseIterable {
     /// Write: the primary's log has it durably. Read: any complete member answers, perhaps with an older state.
     case one = 0

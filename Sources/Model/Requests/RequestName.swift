@@ -1,4 +1,4 @@
-/// A client's own name for a write, so that it can send it again (docs/json.md).
+/// A client's own name for a write, so that it can send it again (docs/using/json.md).
 package struct RequestName: Equatable, Sendable {
     /// 1 to `Limits.clientNameBytesMax` bytes.
     package let client: [UInt8]

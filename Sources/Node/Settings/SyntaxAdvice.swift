@@ -19,7 +19,7 @@ enum SyntaxAdvice {
         if lines.contains(where: isRedisDirective), !lines[..<(error.place.line - 1)].contains(where: isAssignment),
             !isAssignment(lines[error.place.line - 1])
         {
-            return "this looks like a redis.conf, but -config takes TOML, as in name = \"value\" (docs/configuration.md). "
+            return "this looks like a redis.conf, but -config takes TOML, as in name = \"value\" (docs/reference/settings.md). "
                 + "Start the node without it, then run: torc import -source-config FILE -settings -users"
         }
         let halves = line.split(separator: "=", maxSplits: 1)

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// The HTTP routes of admin operations (docs/http-admin.md).
+/// The HTTP routes of admin operations (docs/reference/admin-api.md).
 extension AdminOperation {
     /// Nil if no operation has that path.
     init?(_ message: HTTPMessage, path: String, _ target: HTTPTarget) throws(HTTPFault) {

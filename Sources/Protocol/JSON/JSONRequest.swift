@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A request of the public protocol (docs/json.md).
+/// A request of the public protocol (docs/using/json.md).
 package struct JSONRequest: Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
         case operation(Operation)

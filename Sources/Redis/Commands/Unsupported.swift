@@ -1,6 +1,6 @@
 /// Commands of Redis that Torc does not have: what is not there, and where the manual says what is.
 enum Unsupported {
-    private static let manual = "docs/redis.md#what-is-not-there"
+    private static let manual = "docs/reference/differences.md#what-is-not-there"
     private static let noModules: String = "Torc loads no modules"
 
     private static let families: [(names: String, reason: String)] = [

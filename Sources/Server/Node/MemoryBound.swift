@@ -1,4 +1,4 @@
-/// Holds the process's resident memory to 1.25 × `-memory` plus a constant (docs/memory.md).
+/// Holds the process's resident memory to 1.25 × `-memory` plus a constant (docs/operating/storage.md).
 ///
 /// The table keeps to `-memory` by itself. The rest of the bound is for buffers, logs and the allocator; what these take beyond it,
 /// the table is asked to give up.

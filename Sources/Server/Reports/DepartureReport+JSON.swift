@@ -2,7 +2,7 @@ import TorcCluster
 import TorcProtocol
 
 extension DepartureReport {
-    /// One JSON object, its fields always in this order (docs/http-admin.md).
+    /// One JSON object, its fields always in this order (docs/reference/admin-api.md).
     var jsonText: [UInt8] {
         var text = JSONObject()
         text.add("id", record.node.text)

@@ -16,7 +16,7 @@ struct LeaderReport {
     var isCutOff: Bool = false
     var layout: DatabaseLayout = .sharded
 
-    /// One JSON object without white space, its fields always in this order (docs/json.md).
+    /// One JSON object without white space, its fields always in this order (docs/using/json.md).
     var jsonText: [UInt8] {
         var text: JSONObject = JSONObject()
         text.addObject("ring", ring) { ring, object in

@@ -4,7 +4,7 @@ import TorcModel
 import TorcProtocol
 
 extension MovePlan {
-    /// One JSON object, its fields always in this order (docs/http-admin.md).
+    /// One JSON object, its fields always in this order (docs/reference/admin-api.md).
     var jsonText: [UInt8] {
         let copies = moves.filter { $0.to != nil }
         var text = JSONObject()

@@ -3,7 +3,7 @@ import TorcServing
 import TorcWire
 
 extension StatusReport {
-    /// One JSON object without white space, its fields always in this order (docs/json.md).
+    /// One JSON object without white space, its fields always in this order (docs/using/json.md).
     var jsonText: [UInt8] {
         var text: JSONObject = JSONObject()
         text.addObject("ring", ring) { ring, object in

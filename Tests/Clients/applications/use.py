@@ -1,4 +1,4 @@
-"""A use is one line of the table in docs/applications.md: a function that sets a library up and gives a Promise."""
+"""A use is one entry of the table in docs/using/libraries.md: a function that sets a library up and gives a Promise."""
 import itertools
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,1 +1,1 @@
-"""Measurements of databases that evict: scripts/measure-cache, and its short form in test_caches.py."""
+"""Measurements of databases that evict: scripts/bench cache, and its short form in test_caches.py."""

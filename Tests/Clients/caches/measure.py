@@ -1,4 +1,4 @@
-"""scripts/measure-cache: prints the tables of docs/caches.md."""
+"""scripts/bench cache: prints the tables of docs/reference/measurements.md."""
 import argparse
 import os
 import signal
@@ -31,7 +31,7 @@ def measure_proof(options):
 
 
 def main():
-    parser = argparse.ArgumentParser(prog='measure-cache')
+    parser = argparse.ArgumentParser(prog='scripts/bench cache')
     parser.add_argument('-bin', default=settings.binaries, type=os.path.abspath, metavar='DIR', help='where torc-node and torc are')
     parser.add_argument('-only', choices=('hits', 'proof'))
     parser.add_argument('-minutes', type=float, default=10, metavar='N', help='of the proof')

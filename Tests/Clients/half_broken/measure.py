@@ -1,4 +1,4 @@
-"""Gives the master's machine each fault, and prints what clients see. scripts/measure-degraded runs this in namespaces of its own."""
+"""Gives the master's machine each fault, and prints what clients see. scripts/bench degraded runs this in namespaces of its own."""
 import argparse
 import contextlib
 import os
@@ -46,7 +46,7 @@ def trial(site, fault, stays):
 
 
 def main():
-    parser = argparse.ArgumentParser('scripts/measure-degraded', description=__doc__)
+    parser = argparse.ArgumentParser('scripts/bench degraded', description=__doc__)
     parser.add_argument('-bin', default=settings.binaries, help='the folder of torc-node')
     parser.add_argument('-stores', default='3,5,redis', help='sizes of rings, or redis')
     parser.add_argument('-stay', action='store_true', help='adds a client that stays at the faulty node')

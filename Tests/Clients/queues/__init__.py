@@ -1,4 +1,4 @@
-"""Job queues run their own workers while servers fail: docs/queues.md.
+"""Job queues run their own workers while servers fail: docs/using/queues.md.
 
 `trial` is the whole of a run. Each `with_…` module is an application of one library, and runs in processes of its own (`__main__`):
 its `producer()` gives a function that queues the job of a number, and its `work()` is a worker.

@@ -1,4 +1,4 @@
-"""The speed of cross-slot transactions in database 0, beside the same work in database 1: scripts/measure-cross-slot runs this."""
+"""The speed of cross-slot transactions in database 0, beside the same work in database 1: scripts/bench cross-slot runs this."""
 import argparse
 import concurrent.futures
 import contextlib
@@ -75,7 +75,7 @@ def medians(runs, measure):
 
 
 def main():
-    parser = argparse.ArgumentParser(prog='scripts/measure-cross-slot')
+    parser = argparse.ArgumentParser(prog='scripts/bench cross-slot')
     parser.add_argument('binaries')
     parser.add_argument('-runs', type=int, default=3)
     options = parser.parse_args()

@@ -1,4 +1,4 @@
-"""What applications pay and gain when a ring grows: scripts/measure-growth runs this."""
+"""What applications pay and gain when a ring grows: scripts/bench growth runs this."""
 import argparse
 import concurrent.futures
 import contextlib
@@ -75,7 +75,7 @@ def print_capacity(binaries, runs):
 
 
 def main():
-    parser = argparse.ArgumentParser(prog='scripts/measure-growth')
+    parser = argparse.ArgumentParser(prog='scripts/bench growth')
     parser.add_argument('binaries')
     parser.add_argument('-runs', type=int, default=3)
     parser.add_argument('-only', choices=['speed', 'capacity'])

@@ -1,4 +1,4 @@
-"""Runs job queues on Redis with Sentinel and on Torc under the same faults, and prints the tables of docs/queues.md and the README.
+"""Runs job queues on Redis with Sentinel and on Torc under the same faults, and prints the tables of docs/using/queues.md and the README.
 The exit code is 1 if a run failed, if Torc lost what a library keeps in the store, or if gateways lost or doubled anything."""
 import argparse
 import datetime
@@ -37,7 +37,7 @@ def some_of(known):
 
 
 def arguments():
-    parser = argparse.ArgumentParser('scripts/measure-queues', description=__doc__, add_help=False,
+    parser = argparse.ArgumentParser('scripts/bench queues', description=__doc__, add_help=False,
                                      formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument('-help', '-h', action='help', help='shows this')
     parser.add_argument('-bin', type=os.path.abspath, default='.build/release', help='folder of torc-node and torc')

@@ -1,4 +1,4 @@
-"""Makes the Markdown tables of docs/queues.md and the README from the runs in docs/queues.json."""
+"""Makes the Markdown tables of docs/using/queues.md from the runs in docs/using/queues.json."""
 import math
 import statistics
 
@@ -36,10 +36,10 @@ class Column:
 
     def lossy_faults(self, names): return f'{sum(lost_in(fault, names) > 0 for fault in self.faults.values())} of {len(self.faults)}'
 
-    def of_kind(self, kind): return [fault for fault in self.faults.values() if kind in (None, fault['kind'])]
+    def of_kind(self, kind): return [fault for fault in self.faults.values() if fault['kind'] == kind]
 
-    def gaps(self, field, names, kind=None):
-        gaps = [fault[field][name] for fault in self.of_kind(kind) for name in names]
+    def gaps(self, field, names):
+        gaps = [fault[field][name] for fault in self.faults.values() for name in names]
         return f'{statistics.median(gaps):.2f} / {max(gaps):.2f}' if gaps else ''
 
     def call_ms(self): return f'{statistics.median(run["libraries"][PROBE]["median_call_ms"] for run in self.runs):.1f} ms'
@@ -92,20 +92,11 @@ class Report:
             (f'{title}, master {kind}', lambda column, kind=kind, names=names: cell(column, kind, names))
             for title, names in (('queues', self.queues), ('unread list and probe', self.lists)) for kind in self.kinds])
 
-    def outages(self):
-        measures = [('acknowledged writes', 'acknowledged_gap', [PROBE]), ('writes that were kept', 'done_gap', [PROBE]),
-                    ('finished jobs', 'done_gap', self.queues)]
-        return self._table('seconds without, median / longest', [
-            (f'{title}, master {kind}', lambda column, field=field, names=names, kind=kind: column.gaps(field, names, kind))
-            for title, field, names in measures for kind in self.kinds])
-
     def significance(self):
         pairs = [(torc, redis) for torc in self.columns if torc.side in ('torc', 'gateways')
                  for redis in self.columns if redis.side in ('redis', 'strict')]
         costs = [('jobs lost by the queues', lambda fault: lost_in(fault, self.queues)),
-                 ('writes lost from the unread list and probe', lambda fault: lost_in(fault, self.lists)),
-                 ('time without acknowledged writes', lambda fault: fault['acknowledged_gap'][PROBE]),
-                 ('time without writes that were kept', lambda fault: fault['done_gap'][PROBE])]
+                 ('writes lost from the unread list and probe', lambda fault: lost_in(fault, self.lists))]
         titles = [f'{torc.title} against {"strict" if redis.side == "strict" else "usual"} Redis' for torc, redis in pairs]
         return table('faults in which Torc did better : worse', titles,
                      [[name, *(torc.against(redis, cost) for torc, redis in pairs)] for name, cost in costs])
@@ -124,6 +115,6 @@ class Report:
     def __str__(self):
         parts = [f'**Left out: run {run["round"]} of {TITLES[run["side"]]} failed.** {run["error"].splitlines()[0]}'
                  for run in self.failures]
-        if self.runs: parts += ['For docs/queues.md:', self.conditions(), self.losses(), self.losses_by_fault(), self.outages(),
-                                self.significance(), 'For the README:', self.headline()]
+        if self.runs: parts += ['For docs/using/queues.md:', self.headline(), self.conditions(), self.losses(), self.losses_by_fault(),
+                                'The p-values that its text quotes:', self.significance()]
         return '\n\n'.join(parts)

@@ -1,4 +1,4 @@
-"""Reduces the records of a trial to the figures that docs/queues.json keeps."""
+"""Reduces the records of a trial to the figures that docs/using/queues.json keeps."""
 import itertools
 import statistics
 

@@ -1,4 +1,4 @@
-"""Prints how long each real client goes without an acknowledged write when its master fails: the table of docs/sentinel.md."""
+"""Prints how long each real client goes without an acknowledged write when its master fails: the table of docs/using/clients.md."""
 import argparse
 import collections
 import os
@@ -31,7 +31,7 @@ def measure(database, runs):
 
 
 def main():
-    parser = argparse.ArgumentParser('scripts/measure-sentinel', description=__doc__)
+    parser = argparse.ArgumentParser('scripts/bench sentinel', description=__doc__)
     parser.add_argument('-bin', default=settings.binaries, help='the folder of torc-node (default .build/tests/release)')
     parser.add_argument('-runs', type=int, default=3, help='how often each fault happens (default 3)')
     parser.add_argument('-database', type=int, default=1, help='the database that the clients use (default 1)')

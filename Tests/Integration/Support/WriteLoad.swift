@@ -6,7 +6,7 @@ import Synchronization
 final class WriteLoad: Sendable {
     /// How long a write of a living node may take whatever happens to others: so long a node waits itself before it says
     /// that it got no answer. How long it takes where nobody else needs the machine is measured
-    /// (scripts/measure-handover): on one that stands still for a second at a time no test can tell.
+    /// (scripts/bench handover): on one that stands still for a second at a time no test can tell.
     static let patience = Duration.seconds(2)
 
     /// What one client did and saw.

@@ -178,7 +178,7 @@ final class CommandTableTests: XCTestCase {
 
     func test_whatIsMissing_saysWhatIsNotThere_andWhereTheManualSaysWhatIs() throws {
         let client = TestSession()
-        let manual = ": docs/redis.md#what-is-not-there)"
+        let manual = ": docs/reference/differences.md#what-is-not-there)"
         try client.check([
             ("NOSUCH a", "-ERR unknown command 'NOSUCH', with args beginning with: 'a' "),
             (

@@ -1,4 +1,4 @@
-# The manual is docs/kubernetes.md.
+# The manual is docs/getting-started/containers.md.
 
 # Pods, at least 3.
 replicaCount: 3
@@ -13,7 +13,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Flags of torc-node without the dash (docs/commands.md), such as `maxmemory: 4gb` or `sentinel-name: mymaster=1`.
+# Flags of torc-node without the dash (docs/reference/command-line.md), such as `maxmemory: 4gb` or `sentinel-name: mymaster=1`.
 # A new ring refuses CLUSTER. For Redis Cluster clients, set `cluster-commands: "yes"`, with the quotes.
 settings: {}
 
@@ -72,7 +72,7 @@ podDisruptionBudget:
 
 serviceMonitor:
   enabled: false
-  # A Secret with the username and password of a user that may run INFO (docs/metrics.md).
+  # A Secret with the username and password of a user that may run INFO (docs/reference/metrics.md).
   existingSecret: ""
   interval: 30s
   labels: {}

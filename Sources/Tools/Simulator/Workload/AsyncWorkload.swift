@@ -5,7 +5,7 @@ import TorcModel
 /// are judged as strictly as ever.
 ///
 /// These write and read one key. In the end, when it is known which writes have lasted, what was lost and what was shown must be
-/// within the bounds of docs/async-databases.md.
+/// within the bounds of docs/using/databases.md.
 final class AsyncWorkload: SideWorkload {
     private struct Call {
         let begin: Instant

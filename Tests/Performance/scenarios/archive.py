@@ -1,0 +1,111 @@
+"""What an archive costs the reference ring, and how long a restore from it takes beside Redis's own load."""
+
+import argparse
+import random
+import re
+import signal
+import statistics
+import time
+from pathlib import Path
+
+import processes
+import settings
+from processes import Redis, Ring, Server, folder, until
+from tools import Failed
+from wire import Errand, Link, encode, exchange
+
+from .harness import ReferenceRing, positive, processor_seconds, torc
+
+SHORT = {"mib": 1, "rounds": 1, "divisor": 100}
+# A name, the number of requests, and further arguments of redis-benchmark.
+LOADS: list[tuple[str, int, list[str]]] = [
+    ("SET", 100_000, ["SET", "key:__rand_int__", "v" * 100]),
+    ("SET, pipelines of 16", 1_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
+    ("HSET of one hash, pipelines of 16", 400_000, ["-P", "16", "HSET", "hash", "field:__rand_int__", "v" * 100]),
+]
+
+
+def add_arguments(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("-mib", type=int, default=1_024, help="size of the restored data; 0 skips the restore")
+    parser.add_argument("-rounds", type=positive, default=3, help="runs of each load, with and without an archive")
+    parser.add_argument("-divisor", type=positive, default=1, help="divides the number of requests")
+
+
+def finish(command: list[str]) -> str:
+    code, output, errors = processes.run(command, 1_800)
+    if code:
+        raise Failed(f"{command[0]}: {errors}")
+    return str(output)
+
+
+def start_archive(ring: Ring, *flags: str) -> tuple[Server, Path]:
+    home: Path = Path(folder("torc-archive."))
+    archive: Server = Server(0)
+    archive.launch(torc(ring, "archive", str(home / "files"), *flags), str(home))
+    until(lambda: "follows" in (home / "out").read_text(), 900, "the archive has its first snapshot")
+    return archive, home / "files"
+
+
+def lag(files: Path) -> float:
+    return time.time() - max(int(path.name[-13:]) for path in files.glob("changes-*[0-9]")) / 1_000
+
+
+def measure_load(count: int, arguments: list[str], archives: bool) -> dict[str, float]:
+    """Each run gets a new ring, since a ring goes on keeping changes after its follower has gone."""
+    ring: Ring = ReferenceRing()
+    archive, files = start_archive(ring) if archives else (None, None)
+    load: Server = Server(0)
+    (before, began), lags = (processor_seconds(ring.nodes), time.monotonic()), [0.0]
+    load.launch(["redis-benchmark", "-p", str(ring.nodes[0].port), "-n", str(count), "-r", "100000", "-q", *arguments], folder("torc-load."))
+    while load.is_alive():
+        time.sleep(0.1)
+        if files:
+            lags.append(lag(files))
+    row: dict[str, float] = {"nodes' µs per write": (processor_seconds(ring.nodes) - before) / count * 1e6}
+    row["writes per second"] = count / (time.monotonic() - began)
+    if archive and files:
+        row |= {"archive's µs per write": processor_seconds([archive]) / count * 1e6, "archive's MiB": archive.memory("VmHWM") / 2**20}
+        row["longest lag in s"] = max(lags)
+        archive.end(signal.SIGINT)
+        if len(re.findall(" to ", finish(torc(ring, "verify", str(files))))) != 1:
+            raise Failed("the archive has a gap")
+    ring.close()
+    return row
+
+
+def fill(server: Server, mib: int) -> None:
+    """Strings of 1,000 bytes that do not compress."""
+    draw, link = random.Random(1), Link(server.address)
+    for start in range(0, mib * 2**20 // 1_000, 1_000):
+        requests: list[bytes] = [encode([b"SET", b"key:%d" % key, draw.randbytes(1_000)]) for key in range(start, start + 1_000)]
+        exchange([Errand(link, requests, len(requests))], 300)
+
+
+def measure_restore(mib: int) -> None:
+    peer: Redis = Redis()
+    fill(peer, mib)
+    peer.ask("SAVE")
+    peer.end()
+    loaded: Redis = Redis("--dir", peer.folder)
+    found: re.Match[str] | None = re.search(r"DB loaded from disk: ([\d.]+)", Path(loaded.out).read_text())
+    loaded.end()
+    source: Ring = Ring(settings.binaries, 1)
+    fill(source.nodes[0], mib)
+    archive, files = start_archive(source, "-rate", "0")
+    archive.end(signal.SIGINT)
+    source.close()
+    ring: Ring = ReferenceRing()
+    began: float = time.monotonic()
+    finish(torc(ring, "restore", str(files), "-at", "latest"))
+    print(f"{mib} MiB: a restore takes {time.monotonic() - began:.1f} s, and Redis loads them in {found[1] if found else '?'} s")
+
+
+def run(options: argparse.Namespace) -> None:
+    for name, usual, arguments in LOADS:
+        count: int = usual // options.divisor
+        runs: list[list[dict[str, float]]] = [[measure_load(count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)]
+        for index, label in enumerate(("alone", "with an archive")):
+            figures: list[str] = [f"{key} {statistics.median(pair[index][key] for pair in runs):.1f}" for key in runs[0][index]]
+            print(f"{name}, {label}: {', '.join(figures)}", flush=True)
+    if options.mib:
+        measure_restore(options.mib)
