@@ -56,7 +56,7 @@ struct RingSummary {
     private var serviceSentences: [String] {
         let scope: String = absent.isEmpty ? "" : observer.map { " through \($0)" } ?? ""
         guard redundancy.withoutMajority == 0 else {
-            return ["\(Self.share(redundancy.withoutMajority)) are unavailable\(scope)."]
+            return ["\(share(redundancy.withoutMajority, \.withoutMajority)) are unavailable\(scope)."]
         }
         guard !needsRepair else { return ["Some keys are unavailable."] }
         let leaderless: Int = Slot.count - members.reduce(0) { $0 + Int($1.status?.leads ?? 0) }
@@ -64,7 +64,9 @@ struct RingSummary {
         let isFailingOver: Bool = leaderless > (absent.isEmpty ? Slot.count / 100 : 0)
         var sentences: [String] =
             isFailingOver
-            ? ["\(Self.share(leaderless)) \(scope.isEmpty ? "are waiting for a new leader" : "have no leader that it reaches")."]
+            ? [
+                "\(share(leaderless, \.leaderless)) \(scope.isEmpty ? "are waiting for a new leader" : "have no leader that it reaches")."
+            ]
             : []
         if let full = Self.subject(fullNodes) { sentences.append("\(full) out of space, so writes that add data are refused.") }
         if members.contains(where: { $0.status?.waiting.contains { $0.what.hasPrefix("mending") } == true }) {
@@ -107,9 +109,12 @@ struct RingSummary {
         return ([names.dropLast().joined(separator: ", ")] + names.suffix(1)).filter { !$0.isEmpty }.joined(separator: " and ")
     }
 
-    private static func share(_ slots: Int) -> String {
-        let percent: Int = slots * 100 / Slot.count
-        return percent == 100 ? "All keys" : "\(percent == 0 ? "Less than 1" : "\(percent)") % of the keys"
+    /// Speaks of slots if the nodes could not count the keys.
+    private func share(_ slots: Int, _ affected: (AffectedKeys) -> Int64) -> String {
+        let keys: AffectedKeys? = AffectedKeys(members.compactMap(\.status))
+        let percent: Int = keys.map { Int(Double(affected($0)) * 100 / Double($0.total)) } ?? slots * 100 / Slot.count
+        guard percent < 100, slots < Slot.count else { return "All keys" }
+        return "\(percent == 0 ? "Less than 1" : "\(percent)") % of the \(keys == nil ? "slots" : "keys")"
     }
 }
 

@@ -4,7 +4,8 @@ import TorcWire
 extension TorcNode {
     /// What STATUS says of this process: what its clients take, and how much of that they may.
     var condition: StatusNotes {
-        StatusNotes(
+        let affectedKeys: [StatusNotes.Figure] = AffectedKeys(at: ringNode)?.figures ?? []
+        return StatusNotes(
             figures: [
                 StatusNotes.Figure(name: "connections", value: Int64(clients.count)),
                 StatusNotes.Figure(name: "connections_max", value: Int64(clients.clientsMax)),
@@ -13,7 +14,7 @@ extension TorcNode {
                 StatusNotes.Figure(name: "started_at_ms", value: Int64(clamping: http.startedAt)),
                 StatusNotes.Figure(name: RingSummary.shedFigure, value: Int64(clamping: recentlyShedRequests)),
                 StatusNotes.Figure(name: RingSummary.brokenLinksFigure, value: Int64(ringNode.brokenLinks.count)),
-            ] + clients.load.figures + resourceFigures + [Machines.ownFigure].compactMap(\.self),
+            ] + clients.load.figures + resourceFigures + [Machines.ownFigure].compactMap(\.self) + affectedKeys,
             warnings: [descriptors.warning(nodes: linkCount), memory.warning].compactMap { $0 },
             version: NodeOptions.version + (Product.commit.map { "+\($0)" } ?? ""))
     }

@@ -32,6 +32,7 @@ extension StatusReport {
             object.add("copies_min", slots.copiesMin)
             object.add("failures_tolerated", slots.failuresTolerated)
         }
+        if let keys = AffectedKeys(nodes.compactMap(\.status)) { text.addObject("affected_keys", keys) { $0.write(to: &$1) } }
         text.addObjects("databases", databases) { $0.write(to: &$1) }
         text.add("summary", summary)
         return text.closed
@@ -61,7 +62,9 @@ extension StatusReport {
         object.add("version", build.first)
         object.add("commit", build.dropFirst().first)
         let figures: [StatusNotes.Figure] = node.status?.notes.figures ?? []
-        for figure in figures where DatabaseFigures(figure) == nil { add(figure.name, figure.value) }
+        for figure in figures where DatabaseFigures(figure) == nil && !AffectedKeys.isFigure(figure) {
+            add(figure.name, figure.value)
+        }
         for name in Self.alwaysThere where !figures.contains(where: { $0.name == name }) { object.add(field: name, .null) }
     }
 

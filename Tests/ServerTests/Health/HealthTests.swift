@@ -39,7 +39,7 @@ final class HealthTests: XCTestCase {
             "All 3 nodes are up. b is overloaded, so some requests are refused. A link between nodes is broken.")
         XCTAssertEqual(
             summary([node("a", leads: 12_288), node("b"), node("c", leads: nil)], tolerates: 0),
-            "c is not answering. 25 % of the keys are waiting for a new leader. One more failure stops writes. Start it, or check the network."
+            "c is not answering. 25 % of the slots are waiting for a new leader. One more failure stops writes. Start it, or check the network."
         )
         XCTAssertEqual(
             summary([node("a", leads: 16_384), node("b"), node("c")], tolerates: 1, full: [NodeID("b")!]),
