@@ -47,6 +47,11 @@ final class HealthMonitor {
         if hasRestarted, !replicator.fitness.mayLead(node) { judge(members) }
     }
 
+    /// To the peers whose probes still arrive.
+    var roundTrips: [NodeID: Duration] {
+        peers.compactMapValues { $0.currentProbe(now: local.now) == nil ? nil : $0.smoothedRoundTrip }
+    }
+
     /// Judges at once, since writes are refused until a full node counts as degraded.
     func onShortageChange() { if roundCount > 0 { judge(members) } }
 

@@ -10,12 +10,16 @@ struct PeerHealth {
     private static let distanceSamples: Int = 8
     /// up to that of the other side of the earth.
     private static let distanceMax: Duration = .milliseconds(350)
+    /// The number of probes that `smoothedRoundTrip` mostly reflects.
+    private static let smoothing: Int = 16
 
     let life: UInt64
     var rounds: SlowRounds = SlowRounds()
     var probation: Probation = Probation()
     /// The longest round trip of the latest round that had any, without the time that distance, work and traffic explain.
     private(set) var lag: Duration = .zero
+    /// A moving average over a few seconds, for the dashboard. It includes the time that probes wait for a busy loop.
+    private(set) var smoothedRoundTrip: Duration?
     private var distance: Duration = distanceMax
     private var echoCount: Int = 0
     private var newLag: Duration?
@@ -28,6 +32,8 @@ struct PeerHealth {
         if let echo = probe.echo {
             let roundTrip: Duration = now.since(echo.sentAt) - echo.excused
             echoCount += 1
+            let sample: Duration = max(.zero, roundTrip)
+            smoothedRoundTrip = smoothedRoundTrip.map { $0 + (sample - $0) / min(echoCount, Self.smoothing) } ?? sample
             if echoCount <= Self.distanceSamples { distance = max(.zero, min(distance, roundTrip)) }
             // A busy loop reads a probe late, and may send its next probe just before. So the work of two probes counts.
             newLag = max(newLag ?? .zero, roundTrip - distance - probe.work - (latest?.probe.work ?? .zero))

@@ -19,6 +19,7 @@ extension RingNode {
         return degradation.map { "this node is degraded: \($0.cause)" } ?? "this node is drained: torc UNDRAIN \(me) ends that"
     }
     package var degradation: Degradation? { health.ownCause }
+    package var roundTrips: [NodeID: Duration] { health.roundTrips }
     package var isDrained: Bool { replicator.targets.leaderRules.drained.contains(me) }
     package func isAvoided(_ node: NodeID) -> Bool { replicator.fitness.isDegraded(node) || health.drained.contains(node) }
     package var brokenLinks: [(peer: NodeID, relay: NodeID?)] { connectivity.brokenLinks }
