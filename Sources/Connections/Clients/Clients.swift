@@ -40,6 +40,8 @@ package final class Clients {
     package private(set) var access: Access!
     /// Request counts and latencies.
     package private(set) var load: ClientLoad!
+    /// Nil unless somebody has recently asked for the hot keys.
+    package var keySampler: KeySampler?
     /// True if the sampler must be called at the end of this turn.
     var isSampling = false
     /// Whether messages or invalidations wait for the end of this turn, or commands are being timed.
@@ -171,7 +173,9 @@ package final class Clients {
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         willHandOver()
-        return self.requests?.submitInPlace(requests, token: token, hear) ?? 0
+        let count: Int = self.requests?.submitInPlace(requests, token: token, hear) ?? 0
+        keySampler?.note(requests, count: count)
+        return count
     }
 
     /// - Parameter name: the client's own id for a write, if it gave one.
@@ -183,6 +187,7 @@ package final class Clients {
             return complete(token, with: name?.isRetry == true ? .unknown(reason) : .unavailable(reason), servedBy: node)
         }
         willHandOver()
+        keySampler?.note(operation, key: key, slot: slot)
         requests.submit(
             operation, key: key, slot: slot, consistency: consistency, token: token, request: name.map(ClientRequest.init))
     }
@@ -190,6 +195,7 @@ package final class Clients {
     package func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {
         guard let requests else { return complete(token, with: .unavailable("this node stops"), servedBy: node) }
         willHandOver()
+        keySampler?.note(bundle)
         requests.submit(bundle, mayShare: mayShare, token: token)
     }
 
