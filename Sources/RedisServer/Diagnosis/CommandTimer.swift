@@ -129,7 +129,8 @@ final class CommandTimer {
         diagnosis.slowLog.add(
             .init(
                 time: Int64(time), microseconds: microseconds, words: command().shortened,
-                address: conversation.address, name: Array(conversation.session.name.prefix(RESPCommand.bytesKeptMax))))
+                address: conversation.address, name: Array(conversation.session.name.prefix(RESPCommand.bytesKeptMax)),
+                database: conversation.session.database.number))
     }
 }
 

@@ -4,7 +4,7 @@ import TorcRedis
 
 /// Formats a command for other clients, with passwords redacted.
 extension RESPCommand {
-    private static let wordsKeptMax = 32
+    static let wordsKeptMax = 32
     static let bytesKeptMax = 128
     private static let escapes: [UInt8: String] = [7: "\\a", 8: "\\b", 9: "\\t", 10: "\\n", 13: "\\r", 34: "\\\"", 92: "\\\\"]
     private static let spellings: [[UInt8]] = (UInt8.min...UInt8.max).map { byte in

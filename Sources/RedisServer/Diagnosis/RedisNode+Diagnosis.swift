@@ -67,6 +67,8 @@ extension RedisNode {
         return diagnosis
     }
 
+    package func slowCommands(latest count: Int) -> [SlowCommand] { settledDiagnosis.slowLog.commands(latest: count) }
+
     /// - Returns: a row with the name of each event that had samples.
     func resetLatencies(_ command: RESPCommand, isDryRun: Bool) -> [ReplyRow] {
         let named: Set<String> = Set((2..<command.count).map { command.slice($0).text })

@@ -12,6 +12,7 @@ struct SlowLog: ~Copyable {
         let words: [[UInt8]]
         let address: String
         let name: [UInt8]
+        let database: UInt8
     }
 
     static let usualThreshold: Int64 = 10_000
@@ -36,6 +37,19 @@ struct SlowLog: ~Copyable {
     }
 
     mutating func removeAll() { entries = Deque() }
+
+    /// The latest first.
+    func commands(latest wanted: Int) -> [SlowCommand] {
+        var commands: [SlowCommand] = []
+        for age in 0..<min(wanted, count) {
+            let entry: Entry = entries[count - 1 - age]
+            commands.append(
+                SlowCommand(
+                    time: Timestamp(milliseconds: UInt64(clamping: entry.time / 1_000)), microseconds: entry.microseconds,
+                    database: entry.database, arguments: entry.words, client: entry.address))
+        }
+        return commands
+    }
 
     /// How many entries SLOWLOG GET asks for.
     static func count(of command: RESPCommand) throws(RedisFault) -> Int {

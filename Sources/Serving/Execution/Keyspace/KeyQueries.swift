@@ -48,6 +48,25 @@ package final class KeyQueries: ServingPart {
         return failure == nil ? .keys(keys, after: next, total: total) : nil
     }
 
+    /// Passes up to `countMax` live keys of all databases in the slot to `body`, in the order of their names.
+    /// - Returns: the name after which to resume, or nil at the end.
+    package func forEachKey(in slot: Slot, after: [UInt8]?, countMax: Int, _ body: (Database, EntryView) -> Void) -> [UInt8]? {
+        guard replicator.tally(of: slot).keys > 0 else { return nil }
+        let flushes: [FlushMarker] = keyspace.committedFlushes(in: slot)
+        var internalSpace: Space?
+        let next: [UInt8]? = keyspace.walkNames(in: slot, after: after, countMax: countMax) { view in
+            guard let database = Database(of: view.key, in: slot) else {
+                internalSpace = Space(of: view.key, in: slot)
+                return internalSpace == nil
+            }
+            if !view.isExpired(at: wallTime), !flushes.contains(where: { $0.hides(view.key, view.version, in: slot) }) {
+                body(database, view)
+            }
+            return true
+        }
+        return internalSpace?.end(in: slot) ?? next
+    }
+
     /// The cursor mark for a page that ends at `name`; nil if that mark stands for another key.
     func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { cursors.keep(name, in: slot) ? KeyMark(of: name) : nil }
 
