@@ -24,6 +24,7 @@ package final class HTTPNode: ProtocolServer {
     package var rules = BrowserRules()
     /// True if requests are redirected to the key's leader by default.
     package var redirects = false
+    package var insights: InsightRequest.Handler?
     var patience = Patience()
     unowned let clients: Clients
     /// In milliseconds since 1970.
@@ -143,6 +144,8 @@ package final class HTTPNode: ProtocolServer {
           POST /command                            the body is a command of Redis: ["RPUSH","jobs","a"]
           GET /cluster                             the ring; /cluster/ring: its slots; /cluster/explain?key=KEY: one key
           GET /cluster/events                      the ring as it changes
+          GET /cluster/timeline                    load, latency and failovers of the last day; /cluster/timeline/hour: in finer steps
+          GET /cluster/hot-keys                    the busiest keys; also /cluster/slow-commands and /cluster/largest-keys
           GET /cluster/plan?leave=ID               what would move; also join=ID, replicas=N, slot=N&copies=ID,ID
           GET /cluster/settings                    copies of a key, slots placed by hand; /cluster/history: what became of the ring
           POST /cluster/drain?id=ID                moves leadership away from a node; &cancel=true ends that

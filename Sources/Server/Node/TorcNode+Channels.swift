@@ -8,7 +8,8 @@ extension TorcNode {
     func wireChannels() {
         redis.connect(to: ringNode.channels)
         ringNode.answerCommand = { [unowned self] in
-            $0 == ClientAddressBook.question ? clientAddresses.rows : inspectionRows(for: $0) ?? redis.answer($0)
+            $0 == ClientAddressBook.question
+                ? clientAddresses.rows : inspectionRows(for: $0) ?? insights.answer($0) ?? redis.answer($0)
         }
         ringNode.coordinator.onShapeChange = { [unowned self] in followLayout() }
         ringNode.onSettings = { [unowned self] in

@@ -34,6 +34,7 @@ extension TorcNode: LinksOwner {
 
     func linkClosed(with node: NodeID) {
         _ = now
+        insights.recorder.onLinkClosed(with: node)
         ringNode.onLinkClosed(with: node)
     }
 
@@ -44,9 +45,16 @@ extension TorcNode: LinksOwner {
 
     func received(_ message: PeerMessage, from node: NodeID) {
         _ = now
-        guard case .secret(let body) = message else { return ringNode.onMessage(message, from: node) }
-        ringNode.noteActivity()
-        secretDesk.receive(body, from: node)
+        switch message {
+        case .secret(let body):
+            ringNode.noteActivity()
+            secretDesk.receive(body, from: node)
+        case .question(0, .command(let question)) where InsightQuestion(question) == .sample:
+            // It counts only as a sign of life. As a question it would make an idle node tick quickly for a second.
+            ringNode.onPartOfMessage(of: 0, from: node)
+            insights.recorder.onSample(question)
+        default: ringNode.onMessage(message, from: node)
+        }
     }
 
     func receivedPart(ofFrame bytes: Int, from node: NodeID) {

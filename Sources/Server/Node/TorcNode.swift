@@ -43,6 +43,7 @@ final class TorcNode {
     private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
     private(set) lazy var acceptor = makeAcceptor()
     private(set) lazy var notes: RingNotes = RingNotes(ringNode)
+    private(set) lazy var insights: Insights = Insights(self)
     private(set) lazy var topology: SentinelTopology = SentinelTopology(
         of: self, names: options.sentinel.names, downAfter: options.failoverAfter)
     private(set) lazy var secretDesk = SecretDesk(self)
@@ -157,6 +158,7 @@ final class TorcNode {
         redis.allowsDebug = options.debugCommand
         http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
         http.redirects = options.httpRedirect
+        http.insights = { [unowned self] in insights.serve($0, for: $1, $2) }
         ringNode.onAdministered = { [unowned self] in clients.complete($0, with: $1) }
         for datagram in sockets.datagrams {
             datagram.onReceive = { [unowned self] in receivePacket(Array($0), from: $1) }
@@ -216,6 +218,7 @@ final class TorcNode {
         topology.onTick()
         sentinel?.port.onTick()
         for _ in 0..<ringNode.ticks.intervals { clients.load.onTick() }
+        insights.onTick(now: now)
         clients.access.keeper?.onTick()
     }
 
