@@ -3,9 +3,11 @@
 python Tests/Clients/stage.py [PORT] [NODES] serves it, so that one can work on the page without a build.
 """
 import bisect
+import collections
 import http.server
 import itertools
 import json
+import math
 import os
 import random
 import re
@@ -35,6 +37,22 @@ def policy(nonce):
     return re.search(r"default-src.*?'none'(?=\n)", source, re.DOTALL)[0].replace('\\(nonce)', nonce).replace('\\\n', '').replace('  ', '')
 
 
+def played_reports():
+    """The answers that come from all nodes, by path."""
+    def key(name, **fields): return {'database': 0, 'key': name, 'truncated': False} | fields
+
+    hot = [key(f'product:{rank * 37}', estimated_requests_per_second=1900 / rank, estimated_writes_per_second=40 / rank) for rank in range(1, 7)]
+    command = {'time_ms': int(time.time() * 1000), 'duration_us': 84000, 'node': 'server2', 'client': '10.0.0.7:50212', 'database': 0}
+    largest = {
+        'complete': True, 'keys_scanned': 4100, 'keys_left': 0, 'bytes_scanned': 9_400_000, 'age_ms': 2000,
+        'keys': [key('queue:mail', type='list', bytes=3_100_000), key('ranking', type='zset', bytes=820_000)],
+        'prefixes': [{'database': 0, 'prefix': prefix, 'estimated_keys': keys, 'estimated_bytes': size}
+                     for prefix, keys, size in [('session:', 3280, 4_700_000), ('queue:', 2, 3_200_000), ('', 41, 900_000)]]}
+    reports = {'/cluster/hot-keys': {'window_ms': 14000, 'keys': hot}, '/cluster/largest-keys': largest,
+               '/cluster/slow-commands': {'commands': [command | {'arguments': ['LRANGE', 'queue:mail', '0', '-1']}]}}
+    return {path: report | {'missing_nodes': []} for path, report in reports.items()}
+
+
 class Stage:
     """What `/cluster` and the events say. Tests change `nodes` and the rest as they like; `place` spreads the slots anew."""
 
@@ -43,6 +61,10 @@ class Stage:
         self.replicas, self.waiting, self.warnings, self.error = replicas, [], [], None
         self.silent, self.values, self.watchers, self.summary = False, {}, 0, ''
         self.nodes, self.databases = {}, []
+        self.ring, self.affected_keys = {}, None
+        self.history_seconds, self.failovers = 86400, [(30000, 'server2')]  # the failovers by their age in seconds
+        self.asked = collections.Counter()
+        self.reports = played_reports()
         self.add_database(0, leader=None)
         for number in range(1, count + 1): self.add(f'server{number}')
         self.place()
@@ -100,8 +122,25 @@ class Stage:
         slots = {'under_replicated': sum(count < self.replicas for count in copies), 'copies_min': min(copies),
                  'failures_tolerated': max(min(copies) - self.replicas // 2 - 1, 0),
                  'without_majority': sum(2 * count <= len(members) for count, members in zip(copies, self.members, strict=True))}
-        return {'slots': slots, 'ring': {'id': '41972c0c8e169f0d', 'replicas': self.replicas, 'nodes': len(nodes)}, 'nodes': nodes,
+        return {'slots': slots, 'ring': {'id': '41972c0c8e169f0d', 'replicas': self.replicas, 'nodes': len(nodes)} | self.ring, 'nodes': nodes,
+                **({'affected_keys': self.affected_keys} if self.affected_keys else {}),
                 'waiting': self.waiting, 'warnings': self.warnings, 'databases': self.databases, 'summary': self.summary}
+
+    def timeline(self, step, span):
+        now, names = int(time.time()), list(self.nodes)
+
+        def point(at):
+            load = 1 + 0.6 * math.sin((at - now) / 9000) + 0.1 * random.Random(at).random()
+            stall = 30 if any(0 <= at - (now - age) < step for age, _ in self.failovers) else 1
+            return {'time_s': at, 'requests_per_second': int(1100 * len(names) * load), 'errors_per_second': 0, 'p50_us': int(250 * load),
+                    'p99_us': int(1600 * load * stall), 'round_trip_us': int(300 * load), 'sync_us': int(900 * load * stall),
+                    'keys': 4100 - (now - at) // 40, 'bytes': 9_600_000 - (now - at) * 60}
+
+        end = now // step * step
+        return {'time_s': now, 'step_s': step, 'points': [point(at) for at in range(end - min(span, self.history_seconds) + step, end + 1, step)],
+                'failovers': [{'time_s': now - age, 'node': name, 'slots': SLOTS} for age, name in self.failovers if age <= span],
+                'nodes': [{'id': name, 'sync_us': 900, 'round_trips': [{'to': other, 'us': 310} for other in names[:8] if other != name]}
+                          for name in names]}
 
     def leaders(self):
         names = list(self.nodes)
@@ -135,8 +174,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         stage, url = self.server.stage, urllib.parse.urlsplit(self.path)
         query = urllib.parse.parse_qs(url.query, keep_blank_values=True, encoding='latin-1')
         key = query.get('key', [''])[0].encode('latin-1')
+        stage.asked[url.path] += 1
         if url.path == '/': self.answer(page('feed'), 'text/html; charset=utf-8', Content_Security_Policy=policy('feed'))
         elif url.path == '/cluster/events': self.play(stage)
+        elif url.path == '/cluster/timeline': self.answer(stage.timeline(300, 86400))
+        elif url.path == '/cluster/timeline/hour': self.answer(stage.timeline(10, 3600))
+        elif url.path in stage.reports: self.answer(stage.reports[url.path])
         elif url.path == '/cluster/explain': self.answer(stage.explain(key))
         elif url.path == '/get' and key in stage.values: self.answer(stage.values[key], 'application/octet-stream')
         elif url.path == '/kv': self.answer({'keys': [urllib.parse.quote_from_bytes(item) for item in stage.values], 'cursor': None})

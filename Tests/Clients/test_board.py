@@ -45,7 +45,10 @@ class BoardTests(unittest.TestCase):
         del stage.nodes['server2']['degraded']
         stage.nodes['server2']['liveness'] = 'dead'
         says('server2 is down.')
-        says('% of the keys are failing over')
+        says('% of the slots are failing over')
+        stage.affected_keys = {'total': 4100, 'leaderless': 3690, 'without_majority': 0}
+        says('90 % of the keys are failing over')
+        stage.affected_keys = None
         self.assertNotIn('Nothing is stored', self.browser.text())
         stage.place()
         says('server2 is down. All keys are served')

@@ -1,16 +1,17 @@
-/* The last minutes as lines. */
+/* The timeline as lines, with its failovers marked. */
 
 const PLOT = 1000;
 
 class Chart {
-    /** - lines: names of what the history has; the first is filled where there is one. - isSteep: by powers of ten. */
-    constructor(figure, lines, isSteep, words) {
-        Object.assign(this, {figure, lines, isSteep, words, at: null});
+    /** - lines: names of figures in the timeline; a single line is filled. - format: writes a figure. - isSteep: a logarithmic scale.
+        - isLive: the page has these figures for every second too. */
+    constructor(figure, lines, format, {isSteep = false, isLive = false} = {}) {
+        Object.assign(this, {figure, lines, format, isSteep, isLive, at: null});
         this.plot = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
         this.plot.setAttribute('viewBox', `0 0 ${PLOT} ${PLOT}`);
         this.plot.setAttribute('preserveAspectRatio', 'none');
         this.plot.setAttribute('aria-hidden', 'true');
-        this.paths = ['fill', 'rule', ...lines].map(name => {
+        this.paths = ['fill', 'rule', 'failover', ...lines].map(name => {
             const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
             path.setAttribute('class', name);
             this.plot.append(path);
@@ -24,33 +25,31 @@ class Chart {
 
     pointAt(part) {
         this.at = part;
-        this.update();
+        this.update(timeline.view());
     }
 
-    update() {
-        const {history} = state, last = history.at(-1);
+    update({end, seconds, stored, joined, failovers}) {
+        const history = this.isLive ? joined : stored;
         const values = history.flatMap(item => this.lines.map(name => item[name])).filter(value => value !== null);
-        this.figure.hidden = history.every(item => item.requests === null);
-        if (!last || this.figure.hidden) return;
         const [low, high, marks] = this.bounds(values);
         const height = value => PLOT * (1 - (this.isSteep ? Math.log10(Math.max(value, low) / low) / Math.log10(high / low) : value / high));
-        // A page that was just opened has little to show.
-        const seconds = Math.min(HISTORY_SECONDS, Math.max(60, last.at - history[0].at));
-        const place = item => PLOT * (1 - (last.at - item.at) / seconds);
+        const place = item => PLOT * Math.max(0, 1 - (end - item.at) / seconds);
         write(this.start, `${span(seconds)} ago`);
+        this.paths[2].setAttribute('d', failovers.map(failover => `M${Math.min(PLOT, place(failover)).toFixed(1)} 0V${PLOT}`).join(''));
         this.lines.forEach((name, index) => {
             const pieces = this.pieces(history, name, place, height);
-            this.paths[index + 2].setAttribute('d', pieces.map(points => `M${points.join('L')}h.1`).join(''));
+            this.paths[index + 3].setAttribute('d', pieces.map(points => `M${points.join('L')}h.1`).join(''));
             if (this.lines.length === 1) this.paths[0].setAttribute('d', pieces.map(points => `M${points[0][0]} ${PLOT}L${points.join('L')}V${PLOT}Z`).join(''));
         });
         this.showScale(marks, height);
-        this.say(history, last, place);
+        if (history.length) this.say(history, end, place);
     }
 
     bounds(values) {
         const most = Math.max(...values, 0);
         if (!this.isSteep) {
-            const step = 10 ** Math.floor(Math.log10(Math.max(most, 10))), high = Math.ceil(Math.max(most, 10) / step * 2) / 2 * step;
+            const unit = this.format === bytes ? 1024 ** Math.floor(Math.log2(Math.max(most, 1)) / 10) : 1, top = Math.max(most, 10) / unit;
+            const step = 10 ** Math.floor(Math.log10(top)), high = Math.ceil(top / step * 2) / 2 * step * unit;
             return [0, high, [high]];
         }
         const least = Math.min(...values, most || 1000);
@@ -65,7 +64,7 @@ class Chart {
         let before = null;
         for (const item of history) {
             if (item[name] !== null) {
-                if (!before || item.at - before.at > 3.5) pieces.push([]);
+                if (!before || item.at - before.at > item.reach) pieces.push([]);
                 pieces.at(-1).push([place(item).toFixed(1), height(item[name]).toFixed(1)]);
             }
             before = item[name] === null ? null : item;
@@ -77,20 +76,20 @@ class Chart {
         while (this.scale.children.length > marks.length) this.scale.lastChild.remove();
         marks.forEach((mark, index) => {
             const label = this.scale.children[index] ?? this.scale.appendChild(make('span'));
-            write(label, this.isSteep ? micros(mark) : count(mark));
+            write(label, this.format(mark));
             label.style.top = `${height(mark) / PLOT * 100}%`;
             label.classList.toggle('lowest', height(mark) === PLOT);
         });
     }
 
     /** The latest figures, or those that are pointed at. */
-    say(history, last, place) {
-        let item = last;
+    say(history, end, place) {
+        let item = history.at(-1);
         if (this.at !== null) item = history.reduce((best, next) => Math.abs(place(next) - this.at * PLOT) < Math.abs(place(best) - this.at * PLOT) ? next : best);
         this.paths[1].setAttribute('d', this.at === null ? '' : `M${place(item).toFixed(1)} 0V${PLOT}`);
         const output = this.figure.querySelector('output');
         if (!output.children.length) output.append(make('span'), ...this.lines.map(name => make('b', {className: name})));
-        write(output.firstChild, this.at === null ? '' : `${span(last.at - item.at)} ago`);
-        this.lines.forEach((name, index) => write(output.children[index + 1], this.words(name, item[name])));
+        write(output.firstChild, this.at === null ? '' : `${span(end - item.at)} ago`);
+        this.lines.forEach((name, index) => write(output.children[index + 1], `${this.lines.length > 1 ? `${name} ` : ''}${this.format(item[name])}`));
     }
 }

@@ -12,11 +12,33 @@ function point(node, isClick) {
 const ring = new Ring($('#ring canvas'), point);
 const table = new NodeTable($('#nodes table'), point);
 const charts = [
-    new Chart($('#requests'), ['requests'], false, (name, figure) => count(figure)),
-    new Chart($('#latency'), ['p50', 'p99'], true, (name, figure) => `${name} ${micros(figure)}`),
+    new Chart($('#requests'), ['requests'], count, {isLive: true}),
+    new Chart($('#latency'), ['p50', 'p99'], micros, {isSteep: true, isLive: true}),
+    new Chart($('#round-trip'), ['roundTrip'], micros, {isSteep: true}),
+    new Chart($('#sync'), ['sync'], micros, {isSteep: true}),
+    new Chart($('#data'), ['bytes'], bytes),
+    new Chart($('#key-count'), ['keyCount'], count),
 ];
 const keys = new KeyBox($('#find'), way => ring.showWay(way));
 const databases = new DatabaseTable($('#databases'), $('#find select'), number => openKey(number, keys.key ?? ''));
+const reports = makeReports((database, key) => {
+    openKey(database, key);
+    $('#find').scrollIntoView({block: 'center'});
+});
+
+function showCharts() {
+    const view = timeline.view();
+    for (const chart of charts) chart.update(view);
+    showFailovers(view);
+}
+
+function chooseRange(seconds) {
+    timeline.range = seconds;
+    for (const button of $('#range').children) button.ariaPressed = String(Number(button.value) === seconds);
+    showCharts();
+}
+
+function pollReports() { for (const report of reports) report.poll(); }
 
 function openKey(database, key) {
     databases.choose(database);
@@ -51,7 +73,9 @@ function onChange(kind, data) {
         table.update();
         databases.update();
         showWaiting();
-        for (const chart of charts) chart.update();
+        showBackup();
+        showCharts();
+        pollReports();
     }
     if (kind === 'leaders') {
         const moves = takeLeaders(data);
@@ -81,6 +105,9 @@ $('#theme').addEventListener('click', () => {
 });
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => setTheme(localStorage.getItem('theme')));
 setTheme(localStorage.getItem('theme'));
+
+for (const button of $('#range').children) button.addEventListener('click', () => chooseRange(Number(button.value)));
+addEventListener('scrollend', pollReports);
 
 const former = arrive();
 if (former) $('#verdict').append(state.former = make('p', {}, `${former} does not answer any more: this page comes from another node now.`));

@@ -30,16 +30,22 @@ function membersOf(cluster) {
     return cluster.nodes.filter(node => node.weight !== 0);
 }
 
+/** The part of the keys that is affected. It speaks of slots if the nodes could not count the keys. */
+function share({affected_keys: keys}, name, slots) {
+    if (slots === SLOTS) return '100 % of the keys';
+    return keys ? `${percent(keys[name] / keys.total)} of the keys` : `${percent(slots / SLOTS)} of the slots`;
+}
+
 function troubleVerdict(cluster) {
     const dead = membersOf(cluster).filter(isDead);
     const names = list(dead.map(node => node.id)), are = dead.length === 1 ? 'is' : 'are';
     const closed = closedSlots(cluster), blocked = cluster.slots.without_majority;
     if (blocked) {
-        const title = blocked === SLOTS ? 'All keys are unavailable.' : `${percent(blocked / SLOTS)} of the keys are unavailable.`;
+        const title = blocked === SLOTS ? 'All keys are unavailable.' : `${share(cluster, 'without_majority', blocked)} are unavailable.`;
         if (!dead.length) return {tone: 'bad', title, text: 'Their slots have no majority. If disks are lost for good, REPAIR lets them go on.'};
         return {tone: 'bad', title: `${names} ${are} down. ${title}`, text: `A key needs more than half of its nodes. Start ${dead.length === 1 ? 'it' : 'them'} again.`};
     }
-    const part = `${percent(closed / SLOTS)} of the keys`;
+    const part = share(cluster, 'leaderless', closed);
     if (dead.length && closed) return {tone: 'busy', title: `${names} ${are} down. ${part} are failing over.`, text: 'The other nodes are taking them over. All other keys are served.'};
     if (state.leaderlessSince !== null) {
         if (performance.now() - state.leaderlessSince < TAKEOVER_PATIENCE) return {tone: 'busy', title: 'A failover is under way.', text: `Requests for ${part} wait for a moment.`};
@@ -97,7 +103,7 @@ function sharding({ring}) {
 }
 
 function shortageVerdict({ring, slots}, well, number) {
-    const keys = slots.under_replicated === SLOTS ? 'all keys' : `${percent(slots.under_replicated / SLOTS)} of the keys`;
+    const keys = slots.under_replicated === SLOTS ? 'all keys' : `${percent(slots.under_replicated / SLOTS)} of the slots`;
     const missing = ring.replicas - number;
     return {
         tone: 'busy', title: `${well}, but ${keys} have fewer than ${ring.replicas} copies.`,
