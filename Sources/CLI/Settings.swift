@@ -20,7 +20,7 @@ struct Settings {
                 .value("server", "ADDR[,ADDR…]", \.servers, .list(of: .address), "members to talk to; the first that answers"),
                 .value(
                     "database", "N", \.database, .integer(in: 0...Database.count - 1),
-                    "whose keys are meant (default 0; RESTORE: all)"),
+                    "the database (default 0; RESTORE: all)"),
                 .toggle("json", \.printsJSON, "prints answers as JSON, one object a line"),
                 .value("consistency", "one|quorum|all", \.consistency, .name, "what reads and writes wait for"),
                 .value("timeout", "TIME", \.timeout, .duration, "how long to wait for an answer"),

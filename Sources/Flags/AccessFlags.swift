@@ -17,7 +17,7 @@ package struct AccessFlags {
         }
         return [
             text("user", "NAME", \.user, "logs in as that user; asks for the password unless it is given"),
-            text("password-file", "FILE", \.passwordFile, "has the password; or set TORC_PASSWORD"),
+            text("password-file", "FILE", \.passwordFile, "a file with the password; or set TORC_PASSWORD"),
             .toggle("tls", path.appending(path: \.usesTLS), "encrypts, and verifies each node; the flags below imply it"),
             text("tls-ca", "FILE", \.caFile, "the authorities to trust (default: those of the system)"),
             text("tls-cert", "FILE", \.certificateFile, "a certificate, for nodes that ask clients for one"),

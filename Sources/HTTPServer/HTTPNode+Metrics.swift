@@ -20,10 +20,10 @@ extension HTTPNode {
             "torc_build_info", .gauge, "The version that runs; always 1.", by: "version", [(label: Product.version, value: 1)]
         )
         text.add(
-            "process_cpu_seconds_total", .counter, "Time on processors, of user and system.",
+            "process_cpu_seconds_total", .counter, "User and system CPU time.",
             seconds: UInt64(usage.userTime + usage.systemTime))
         text.add("process_start_time_seconds", .gauge, "When the node started, since 1970.", startedAt / 1_000)
-        text.add("process_resident_memory_bytes", .gauge, "Memory that the process has.", Process.residentBytes)
+        text.add("process_resident_memory_bytes", .gauge, "Resident memory.", Process.residentBytes)
     }
 
     package func measure(_ text: inout MetricsText) {
@@ -31,7 +31,7 @@ extension HTTPNode {
             "torc_http_responses_total", .counter, "Answers to HTTP clients, by status.", by: "code",
             responses.sorted { $0.key < $1.key }.map { ("\($0.key)", $0.value) })
         text.add(
-            "torc_http_request_duration_seconds", "From an HTTP request to its answer, writes until they are durable.",
+            "torc_http_request_duration_seconds", "Time from an HTTP request to its response.",
             durations.sorted { $0.key < $1.key }.map { ([("method", $0.key)], $0.value) })
     }
 }

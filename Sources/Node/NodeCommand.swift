@@ -10,18 +10,18 @@ enum NodeCommand {
         FlagSet(
             program: "torc-node", summary: "a node of a ring that stores keys and values", operands: nil,
             flags: [
-                .value("id", "NAME", \.id, .nodeName, "this node's name (default: made once, kept in the data folder)"),
+                .value("id", "NAME", \.id, .nodeName, "this node's name (default: generated, saved in the data folder)"),
                 .value("addr", "HOST:PORT", \.address, .address, "where to listen, TCP and UDP"),
                 .value(
                     "advertise", "HOST:PORT", \.advertise, .address,
-                    "what other nodes reach this one by, where that is not what it listens on"),
+                    "the address that other nodes use, if it differs from -addr"),
                 .value("join", "ADDR[,ADDR…]", \.join, .list(of: .address), "members of the ring to join"),
                 .value("data", "DIR", \.data, .text, "data folder (default ./data/ID, without -id ./data/node-PORT)"),
                 .value("storage", "rocksdb|memory", \.storage, .name, "where the data is kept"),
                 .value(
                     "memory", "SIZE", \.memoryBytes, .bytes,
-                    "what the entries may take of memory; beyond, those not used lately are on disk only, and with -storage "
-                        + "memory no more data is taken; 0: three quarters of the machine's. 1GiB is 2^30 bytes; "
+                    "memory for data; beyond it, cold keys are on disk only, and with -storage "
+                        + "memory writes are refused; 0: three quarters of RAM. 1GiB is 2^30 bytes; "
                         + "1gb is 10^9 here, but 2^30 in maxmemory"),
                 .value(
                     Parameter.replicas.text, "N", \.replicas, .integer(in: 1...RingSettings.replicasMax), Parameter.replicas.help),
@@ -41,27 +41,27 @@ enum NodeCommand {
                     "settings that the ring has no value for yet, such as db1.maxmemory=100mb; torc RING changes them"),
                 .value("fsync", "always|everysec|never", \.fsync, .name, "when a write counts as durable"),
                 .value("zone", "NAME", \.zone, .zone, "copies of a key are spread over zones"),
-                .value("weight", "N", \.weight, .integer(in: 1...64), "how many times an ordinary share to take"),
+                .value("weight", "N", \.weight, .integer(in: 1...64), "this node's relative share of keys"),
                 .value(
                     "role", "member|reader|gateway", \.role, .name,
-                    "a reader has a copy of every key to read from, and no say; a gateway holds nothing, and hides failovers "
+                    "a reader is a read replica of all keys, without a vote; a gateway stores nothing, and hides failovers "
                         + "from the application beside it"),
-                .value("max-lag", "TIME", \.maxLag, .duration, "how far behind a reader may be when it answers from its copy"),
-                .value("evict-after", "TIME", \.evictAfter, .duration, "when a dead node's slots go to others"),
+                .value("max-lag", "TIME", \.maxLag, .duration, "the maximum lag at which a read replica serves its own copy"),
+                .value("evict-after", "TIME", \.evictAfter, .duration, "the delay before a dead node's keys are copied"),
                 .value(
-                    "leave-timeout", "TIME", \.leaveTimeout, .duration, "how long handing over may take; then it exits with 3"),
-                .value("failover-after", "TIME", \.failoverAfter, .duration, "when a silent node's role is taken over"),
+                    "leave-timeout", "TIME", \.leaveTimeout, .duration, "how long leaving may take; then the node exits with 3"),
+                .value("failover-after", "TIME", \.failoverAfter, .duration, "how long silence lasts before a failover"),
                 .value(
                     "transfer-rate", "SIZE", \.transferRate, .bytes,
-                    "bytes a second that a node supplies to those that copy; 0: no limit, and slots change hands without pauses"),
+                    "bytes per second sent to nodes that copy from this one; 0: no limit, and no pauses between slots"),
                 .value(
                     "backlog", "SIZE", \.backlogBytes, .bytes,
-                    "latest writes kept for nodes that were away (default a quarter of the largest slot, from 64MiB up to an "
+                    "latest writes kept for nodes that were away (default a quarter of the largest shard, from 64MiB up to an "
                         + "eighth of -memory)"),
                 .value(
                     "output-buffer", "SIZE", \.outputBufferBytes, .bytes,
-                    "what answers that clients have not read may take of memory, half of it those of one client; "
-                        + "0: a quarter of the machine's, at most 1GiB"),
+                    "memory for unread replies; one client may use half; "
+                        + "0: a quarter of RAM, at most 1GiB"),
                 .value("log-level", "debug|info|warning|error", \.logLevel, .name, "what is logged to stderr"),
                 .value("log-format", "text|json", \.logFormat, .name, "how it is logged"),
                 .value("on-int", "leave|stop", \.onInt, .name, "what SIGINT does: hand all slots over, or keep the data"),
@@ -69,35 +69,35 @@ enum NodeCommand {
                 .value("sentinel-addr", "HOST:PORT", \.sentinel.address, .address, "where to answer as a Redis Sentinel"),
                 .value(
                     "sentinel-name", "NAME[=DB][,…]", \.sentinel.names, .list(of: .sentinelName),
-                    "the names of masters, each with the database whose leader it stands for"),
+                    "master names, each for a database's leader; the same on all nodes"),
                 .value(
                     "sentinel-password-file", "FILE", \.sentinel.passwordFile, .text, "the password of the Sentinel port"),
                 .toggle("sentinel-tls-only", \.sentinel.tlsOnly, "refuses Sentinel clients that do not use TLS"),
                 .value(
                     "client-addr", "HOST:PORT", \.sentinel.clientAddress, .address,
-                    "what Sentinel clients are told to reach this node by, where that is not what other nodes use"),
+                    "this node's address for Sentinel clients, if it differs from the advertised one"),
                 .value(
                     "sentinel-advertise", "HOST:PORT", \.sentinel.advertise, .address,
-                    "what they are told to reach its Sentinel port by"),
+                    "this node's address in SENTINEL SENTINELS"),
                 .value(
                     "readonly-port", "PORT|auto|off", \.readOnlyPort, .readOnlyPort,
                     "where to answer as a Redis replica, on the hosts of -addr; auto: any free port, if there is a Sentinel port"),
                 .value(
                     "readonly-advertise", "HOST:PORT", \.readOnlyAdvertise, .address,
-                    "what clients are told to reach the read-only port by"),
-                .toggle("redis-cluster", \.redisCluster, "answers Redis clients MOVED where another node leads the slot"),
+                    "this node's address in SENTINEL REPLICAS"),
+                .toggle("redis-cluster", \.redisCluster, "replies MOVED instead of forwarding"),
                 .value(
                     "http-cors", "ORIGIN", \.httpCORS, .origin,
                     "the site whose pages may read and write keys, as https://board.example"),
                 .value(
                     "http-host", "NAME[,NAME…]", \.httpHosts, .list(of: .text),
-                    "names of this node for HTTP, besides those that the ring knows it by"),
-                .toggle("http-redirect", \.httpRedirect, "answers HTTP clients 307 where another node leads the key"),
+                    "additional host names to accept over HTTP"),
+                .toggle("http-redirect", \.httpRedirect, "replies 307 over HTTP instead of forwarding"),
                 .toggle("debug-command", \.debugCommand, "serves Redis's DEBUG SLEEP, for tests"),
                 .value("secret-file", "FILE", \.secretFile, .text, "the secret that all nodes share; torc secret new makes one"),
                 .value("password-file", "FILE", \.passwordFile, .text, "the password that clients need, as the user default"),
                 .toggle(
-                    "reset-users", \.resetsUsers, "gives the user default all rights and the password of -password-file again"),
+                    "reset-users", \.resetsUsers, "resets the user default to -password-file, with all permissions"),
                 .value("tls-cert", "FILE", \.tlsCertificate, .text, "the certificate for clients that use TLS, with its chain"),
                 .value("tls-key", "FILE", \.tlsKey, .text, "the private key of that certificate"),
                 .value("tls-ca", "FILE", \.tlsAuthority, .text, "TLS clients must show a certificate from these authorities"),
@@ -105,8 +105,8 @@ enum NodeCommand {
                 .toggle("insecure", \.insecure, "listen beyond this machine without a secret or without a password"),
                 .value(
                     "config", "FILE", \.config, .text,
-                    "a TOML file with settings by the names of these flags; flags win over TORC_… variables, these over the file"),
-                .toggle("print-config", \.printsConfig, "shows what is in force and where it comes from, and starts nothing"),
+                    "a TOML file with these flags as keys; flags and TORC_… variables override it"),
+                .toggle("print-config", \.printsConfig, "prints each effective setting and its source, then exits"),
             ] + settingFlags)
     }
 

@@ -28,16 +28,16 @@ extension DiskStore: MeasuredStore {
         text.add(
             "torc_disk_lookups_total", .counter, "Keys that were looked up on disk, since they are not in memory.",
             loopLookUps + writeLookUps.count + readLookUps.count)
-        text.add("torc_disk_blocking_lookups_total", .counter, "Those during which the node did nothing else.", loopLookUps)
+        text.add("torc_disk_blocking_lookups_total", .counter, "Disk lookups that blocked the event loop.", loopLookUps)
         text.add("torc_disk_expiring_entries", .gauge, "Entries with a ttl that are on disk only.", expiries.count)
         text.add(
             "torc_log_sync_duration_seconds", "Syncs of the log, each for all writes that waited.", [([], syncTimes)])
-        text.add("torc_log_direct_syncs_total", .counter, "Those that needed no thread.", directSync?.count ?? 0)
-        text.add("torc_log_written_bytes_total", .counter, "Bytes that have come to the log.", logBytes)
-        text.add("torc_log_behind_bytes", .gauge, "Those that RocksDB has not got yet.", writeBack.behindBytes)
+        text.add("torc_log_direct_syncs_total", .counter, "Syncs that needed no thread.", directSync?.count ?? 0)
+        text.add("torc_log_written_bytes_total", .counter, "Bytes written to the log.", logBytes)
+        text.add("torc_log_behind_bytes", .gauge, "Log bytes not yet in RocksDB.", writeBack.behindBytes)
         if let space = FileSystem.space(path) {
             text.add("torc_disk_size_bytes", .gauge, "Size of the file system of the data folder.", space.total)
-            text.add("torc_disk_free_bytes", .gauge, "What is free there.", space.free)
+            text.add("torc_disk_free_bytes", .gauge, "Free space on that file system.", space.free)
         }
         if isOpen { database.measure(&text) }
     }
@@ -45,8 +45,8 @@ extension DiskStore: MeasuredStore {
 
 extension Table {
     fileprivate func measure(limit: Int, _ text: inout MetricsText) {
-        text.add("torc_table_entries", .gauge, "Keys in memory, with those of removed ones that are still needed.", count)
-        text.add("torc_table_bytes", .gauge, "Memory that they take.", bytes)
-        text.add("torc_table_limit_bytes", .gauge, "What that may be (-memory); 0: no limit.", limit)
+        text.add("torc_table_entries", .gauge, "Keys in memory, including tombstones.", count)
+        text.add("torc_table_bytes", .gauge, "Memory used by keys.", bytes)
+        text.add("torc_table_limit_bytes", .gauge, "The -memory limit; 0: none.", limit)
     }
 }

@@ -26,16 +26,16 @@ extension TorcNode {
             text.add(name, kind, help, by: "database", all.map { ("\($0.number)", value($0)) })
         }
         add("torc_database_keys", .gauge, "Keys in the slots that this node leads.", \.keys)
-        add("torc_database_bytes", .gauge, "What they take of maxmemory.", \.bytes)
+        add("torc_database_bytes", .gauge, "Bytes that count against maxmemory.", \.bytes)
         add("torc_database_hits_total", .counter, "Keys that reads at this node found.", \.hits)
-        add("torc_database_misses_total", .counter, "Keys that they did not find.", \.misses)
+        add("torc_database_misses_total", .counter, "Keys that reads did not find.", \.misses)
         add("torc_database_evicted_keys_total", .counter, "Keys that this node has evicted.", \.evictedKeys)
         text.add(
-            "torc_database_maxmemory_bytes", .gauge, "The bound of a database that has its own; 0: none.", by: "database",
+            "torc_database_maxmemory_bytes", .gauge, "A database's own limit; 0: none.", by: "database",
             parameters.configuredDatabases.compactMap { number in
                 parameters[Database(number: number)].maxmemory.map { ("\(number)", $0) }
             })
-        text.add("torc_maxmemory_bytes", .gauge, "The bound of all other databases together; 0: none.", parameters.maxmemory)
+        text.add("torc_maxmemory_bytes", .gauge, "The shared maxmemory; 0: none.", parameters.maxmemory)
         if let disk = store as? DiskStore {
             text.add("torc_disk_used_bytes", .gauge, "RocksDB's tables and the log.", disk.diskBytes)
         }

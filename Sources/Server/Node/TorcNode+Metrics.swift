@@ -25,9 +25,9 @@ extension TorcNode {
         trust.measure(&text)
         if let counters = ringNode.membership?.counters { measure(counters, &text) }
         text.add(
-            "torc_slow_turns_total", .counter, "Turns of the event loop that took 0.2 s or more: all clients waited.", slowTurns)
+            "torc_slow_turns_total", .counter, "Event loop iterations of 0.2 s or more.", slowTurns)
         text.add(
-            "torc_storage_full", .gauge, "1 where there is no room for more data, on disk or in memory.",
+            "torc_storage_full", .gauge, "1 if the disk or memory is full.",
             store.shortage == nil ? 0 : 1)
         measureMemory(&text)
         (store as? any MeasuredStore)?.measure(&text)
@@ -35,28 +35,28 @@ extension TorcNode {
 
     private func measureRing(_ text: inout MetricsText) {
         let counts = counts
-        text.add("torc_ready", .gauge, "1 where the node serves its keys.", unreadiness == nil ? 1 : 0)
+        text.add("torc_ready", .gauge, "1 if the node serves its keys.", unreadiness == nil ? 1 : 0)
         text.add(
-            "torc_degraded", .gauge, "1 where the node answers the others late, 2 where its disk is stuck, 3 where it is full.",
+            "torc_degraded", .gauge, "1 if the node is slow, 2 if its disk is stuck, 3 if it is full.",
             ringNode.degradation?.rawValue ?? 0)
-        text.add("torc_drained", .gauge, "1 where an operator has drained the node.", ringNode.isDrained ? 1 : 0)
+        text.add("torc_drained", .gauge, "1 if the node is drained.", ringNode.isDrained ? 1 : 0)
         text.add("torc_ring_nodes", .gauge, "Nodes of the ring, as this one knows it.", nodes.count)
-        text.add("torc_ring_nodes_alive", .gauge, "Those that live.", nodes.count { isAlive($0.node) })
+        text.add("torc_ring_nodes_alive", .gauge, "Nodes that are alive.", nodes.count { isAlive($0.node) })
         text.add("torc_peer_connections", .gauge, "Nodes that this one is connected to.", linkedNodes.count)
         text.add("torc_slots_targeted", .gauge, "Slots that the node should hold.", slotsTargeted)
-        text.add("torc_slots_held", .gauge, "Slots of which it has data.", counts.held)
-        text.add("torc_slots_led", .gauge, "Slots that it leads.", counts.open)
-        text.add("torc_slots_unsettled", .gauge, "Slots in which something is still to be done.", slotsUnsettled)
+        text.add("torc_slots_held", .gauge, "Slots that the node holds.", counts.held)
+        text.add("torc_slots_led", .gauge, "Slots that the node leads.", counts.open)
+        text.add("torc_slots_unsettled", .gauge, "Slots with pending work.", slotsUnsettled)
         text.add("torc_keys", .gauge, "Keys that the node has copies of.", counts.keys)
         let led = databasesLed.reduce(keysLed.keys) { $0 + $1.counts.keys }
-        text.add("torc_keys_led", .gauge, "Keys of the slots that it leads: over all nodes each once.", led)
-        text.add("torc_data_bytes", .gauge, "Bytes of keys and values that it has copies of.", counts.bytes)
-        text.add("torc_keys_expired_total", .counter, "Keys removed because their time was over.", expiredKeys)
+        text.add("torc_keys_led", .gauge, "Keys that the node leads; the sum counts each key once.", led)
+        text.add("torc_data_bytes", .gauge, "Bytes of keys and values on the node.", counts.bytes)
+        text.add("torc_keys_expired_total", .counter, "Expired keys removed.", expiredKeys)
     }
 
     private func measureMemory(_ text: inout MetricsText) {
         text.add("torc_memory_limit_bytes", .gauge, "The resident memory that -memory allows the process.", memory.bytes)
-        text.add("torc_memory_excess_bytes", .gauge, "Resident memory beyond that.", memory.excessBytes)
+        text.add("torc_memory_excess_bytes", .gauge, "Resident memory over the limit.", memory.excessBytes)
         text.add("torc_requests_parked", .gauge, "Requests that wait for the disk.", ringNode.service.parking.parkedCount)
         text.add(
             "torc_requests_shed_total", .counter, "Requests that were refused after waiting too long for the disk.",
@@ -69,7 +69,7 @@ extension TorcNode {
             "torc_cross_slot_transactions_total", .counter, "Cross-slot transactions that this node has completed.",
             counts.completed)
         text.add(
-            "torc_cross_slot_retries_total", .counter, "Attempts that lost a slot to an older one, or to a failover.",
+            "torc_cross_slot_retries_total", .counter, "Cross-slot retries after a conflict or failover.",
             counts.retries)
         text.add(
             "torc_cross_slot_waits_total", .counter, "Requests that found their slot held by a cross-slot transaction.",
@@ -82,14 +82,14 @@ extension TorcNode {
         text.add("torc_requests_in_flight", .gauge, "Requests of clients under way.", ringNode.coordinator.requestsInFlight)
         text.add(
             "torc_forward_duration_seconds",
-            "From when a request is sent on to the node that leads its key to the answer, of a sample.",
+            "Round trip of a forwarded request; sampled.",
             [([], ringNode.coordinator.callTimes)])
         text.add(
             "torc_replication_duration_seconds",
-            "From when a write leaves for the other nodes of its key to when a majority has it, of a sample.",
+            "Time until a majority has a write; sampled.",
             [([], replicator.roundTimes)])
         text.add(
-            "torc_peer_unsent_bytes", .gauge, "What waits to be sent to other nodes.",
+            "torc_peer_unsent_bytes", .gauge, "Bytes queued for other nodes.",
             links.nodes.reduce(0) { $0 + (links.unsentBytes(to: $1) ?? 0) })
     }
 
@@ -97,24 +97,24 @@ extension TorcNode {
         let replicator = ringNode.replicator
         let sync = replicator.reporter.syncCounters
         if let lag = replicator.readReplicas.lag {
-            text.add("torc_reader_lag_seconds", .gauge, "How far this reader may be behind.", seconds: lag.wholeMicroseconds)
+            text.add("torc_reader_lag_seconds", .gauge, "This read replica's lag.", seconds: lag.wholeMicroseconds)
         }
         text.add(
-            "torc_slots_lost", .gauge, "Slots that lost the disks of most of their nodes for ever: an operator has to decide.",
+            "torc_slots_lost", .gauge, "Slots that permanently lost a majority, and need REPAIR.",
             replicator.reporter.slotsWithoutMajority)
         let redundancy: Redundancy = ringNode.redundancy
         text.add(
-            "torc_ring_shards", .gauge, "Logs that the slots of the ring are divided among.",
+            "torc_ring_shards", .gauge, "Shards in the ring.",
             replicator.configurations.shards.count)
         text.add("torc_ring_replicas", .gauge, "Copies that each slot should have.", ringNode.replicas)
         text.add(
-            "torc_slots_under_replicated", .gauge, "Slots of the ring with fewer copies than that on live nodes.",
+            "torc_slots_under_replicated", .gauge, "Slots with too few live copies.",
             redundancy.underReplicated)
         text.add(
-            "torc_slots_without_majority", .gauge, "Slots of the ring of which half or more of the members are dead or lost.",
+            "torc_slots_without_majority", .gauge, "Slots without a live majority.",
             redundancy.withoutMajority)
         text.add(
-            "torc_handover_duration_seconds", "For how long slots were closed to clients while they changed hands.",
+            "torc_handover_duration_seconds", "Time that slots were closed for a leadership or member change.",
             ReconfigurationTimes.Kind.allCases.compactMap { kind in
                 replicator.epochs.reconfigurationTimes.histograms[kind].map { ([("kind", "\(kind)")], $0) }
             })
@@ -124,21 +124,21 @@ extension TorcNode {
         text.add("torc_copy_received_bytes_total", .counter, "Keys and values copied from other nodes.", sync.bytesTaken)
         text.add("torc_copies_received_total", .counter, "Slots that were copied from other nodes.", sync.copiesTaken)
         text.add(
-            "torc_entries_mended_total", .counter, "Entries that a disk had changed, and that were mended from another node.",
+            "torc_entries_mended_total", .counter, "Corrupt entries repaired from another node.",
             sync.entriesRepaired)
     }
 
     private func measure(_ gossip: MembershipCounters, _ text: inout MetricsText) {
         text.add("torc_gossip_sent_packets_total", .counter, "Packets of gossip sent.", gossip.packetsSent)
-        text.add("torc_gossip_sent_bytes_total", .counter, "Their bytes.", gossip.bytesSent)
+        text.add("torc_gossip_sent_bytes_total", .counter, "Bytes of gossip sent.", gossip.bytesSent)
         text.add("torc_gossip_received_packets_total", .counter, "Packets of gossip received.", gossip.packetsReceived)
-        text.add("torc_gossip_dropped_packets_total", .counter, "Those that were none of this ring, or damaged.", gossip.dropped)
-        text.add("torc_gossip_probes_total", .counter, "Nodes asked whether they live.", gossip.probes)
-        text.add("torc_gossip_failed_probes_total", .counter, "Those that did not answer in time.", gossip.probesFailed)
+        text.add("torc_gossip_dropped_packets_total", .counter, "Foreign or corrupt gossip packets.", gossip.dropped)
+        text.add("torc_gossip_probes_total", .counter, "Liveness probes sent.", gossip.probes)
+        text.add("torc_gossip_failed_probes_total", .counter, "Probes that timed out.", gossip.probesFailed)
         text.add(
-            "torc_gossip_probe_duration_seconds", "From such a question to the node's own answer.", [([], gossip.probeTimes)])
-        text.add("torc_gossip_suspicions_total", .counter, "Nodes taken for suspect.", gossip.suspicions)
-        text.add("torc_gossip_deaths_total", .counter, "Nodes taken for dead.", gossip.deaths)
+            "torc_gossip_probe_duration_seconds", "Round trip of a probe.", [([], gossip.probeTimes)])
+        text.add("torc_gossip_suspicions_total", .counter, "Nodes declared suspect.", gossip.suspicions)
+        text.add("torc_gossip_deaths_total", .counter, "Nodes declared dead.", gossip.deaths)
         text.add("torc_pauses_total", .counter, "Pauses of this process that it noticed.", gossip.pauses)
     }
 }

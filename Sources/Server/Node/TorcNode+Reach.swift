@@ -13,7 +13,7 @@ extension TorcNode {
     func measureReach(_ text: inout MetricsText) {
         text.add("torc_gateways", .gauge, "Gateways that this node has a link to.", ringNode.linkedGateways.count)
         text.add(
-            "torc_cut_off", .gauge, "1 where the node reaches no majority of its ring.", ringNode.isolation == nil ? 0 : 1)
+            "torc_cut_off", .gauge, "1 if the node reaches no majority.", ringNode.isolation == nil ? 0 : 1)
         text.add(
             "torc_link_broken", .gauge, "1 for each living node that this one has no direct link to.", by: "peer",
             ringNode.brokenLinks.map { (label: $0.peer.text, value: 1) })

@@ -12,11 +12,11 @@ extension RocksDatabase {
             "torc_rocksdb_unmerged_files", .gauge, "Table files of level 0, which a look-up has to search one by one.",
             RocksFamily.allCases.reduce(0) { $0 + unmergedFiles(of: $1) })
         text.add(
-            "torc_rocksdb_pending_merge_bytes", .gauge, "What is to be merged before the levels have their sizes, by estimate.",
+            "torc_rocksdb_pending_merge_bytes", .gauge, "Estimated bytes pending compaction.",
             sum("rocksdb.estimate-pending-compaction-bytes"))
-        text.add("torc_rocksdb_merges", .gauge, "Merges that run.", number("rocksdb.num-running-compactions", of: .data))
+        text.add("torc_rocksdb_merges", .gauge, "Running compactions.", number("rocksdb.num-running-compactions", of: .data))
         text.add(
-            "torc_rocksdb_errors_total", .counter, "Errors in its own threads.", number("rocksdb.background-errors", of: .data))
+            "torc_rocksdb_errors_total", .counter, "RocksDB's background errors.", number("rocksdb.background-errors", of: .data))
     }
 
     private func sum(_ property: String) -> UInt64 {
