@@ -20,7 +20,8 @@ FOLDERS = [Path(settings.ROOT, 'docs', name) for name in ('getting-started', 'us
 # test_http runs the examples of http.md.
 PAGES = [Path(settings.ROOT, 'README.md'), *(page for folder in FOLDERS for page in sorted(folder.glob('*.md')) if page.name != 'http.md')]
 # As on a terminal. Both programs take the last of two equal flags.
-PRELUDE = 'torc() { command torc -server localhost:8081 "$@"; }; redis-cli() { command redis-cli --no-raw -p 8081 "$@"; }\n'
+# With a function instead of an alias, `kill $!` would end only a subshell.
+PRELUDE = "shopt -s expand_aliases; alias torc='torc -server localhost:8081' redis-cli='redis-cli --no-raw -p 8081'\n"
 
 
 def examples(page):
