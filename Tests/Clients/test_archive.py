@@ -12,6 +12,7 @@ import unittest.mock
 import urllib.request
 
 import redis
+
 import settings
 from followers import Bank, Follower, change_every_type, connect, content, fill_with_every_type, seconds_of, stamp, torc
 from processes import HOST, Ring, folder, until
