@@ -73,7 +73,7 @@ final class REPLTests: IntegrationTestCase {
 
     func test_tab_completesACommand() throws {
         let (terminal, _) = try openREPL(startLoneNode(), home: folder)
-        try terminal.type("STA\t")
+        try terminal.type("STAT\t")
         try terminal.waitFor("STATUS")
         try terminal.type("\n")
         try terminal.waitFor("server1")
