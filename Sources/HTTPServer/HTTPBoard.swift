@@ -7,7 +7,7 @@ enum HTTPBoard {
     private static let parts: [[UInt8]] = {
         let mark = Array("%NONCE%".utf8)
         var count = 0
-        let page = Array(UnsafeBufferPointer(start: torc_board_page(&count), count: count))
+        let page: [UInt8] = minified(Array(UnsafeBufferPointer(start: torc_board_page(&count), count: count)))
         var parts: [[UInt8]] = []
         var start = 0
         for place in page.indices where page[place] == mark[0] && page[place...].starts(with: mark) {
@@ -16,6 +16,18 @@ enum HTTPBoard {
         }
         return parts + [Array(page[start...])]
     }()
+
+    /// Drops indentation, blank lines and lines that are only a comment. So no string in the page's sources may span lines.
+    private static func minified(_ source: [UInt8]) -> [UInt8] {
+        let newline: UInt8 = UInt8(ascii: "\n")
+        let lines: [ArraySlice<UInt8>] = source.split(separator: newline).map { $0.drop { $0 == UInt8(ascii: " ") } }
+        return lines.filter { !$0.isEmpty && !isComment($0) }.flatMap { $0 + [newline] }
+    }
+
+    private static func isComment(_ line: ArraySlice<UInt8>) -> Bool {
+        guard line.starts(with: "/*".utf8) else { return line.starts(with: "//".utf8) }
+        return line.indices.first { line[$0...].starts(with: "*/".utf8) } == line.endIndex - 2
+    }
 
     static var response: HTTPResponse {
         let nonce = (0..<2).map { _ in String(UInt64.random(in: 1 << 60 ... .max), radix: 16) }.joined()
