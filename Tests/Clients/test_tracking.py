@@ -97,6 +97,11 @@ class Case(unittest.TestCase):
 
 
 class Invalidations(Case):
+    @classmethod
+    def setUpClass(cls):
+        """A new ring may still change its leader or its links, and either makes clients drop everything."""
+        targets.ring().await_settled()
+
     def test_replies_are_those_of_redis(self):
         for version in b'2', b'3':
             def replies(address, version=version):
