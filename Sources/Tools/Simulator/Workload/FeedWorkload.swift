@@ -46,17 +46,19 @@ final class FeedWorkload: SideWorkload {
         }
     }
 
+    /// It checks the answers of the previous poll, since the model learns of a commit only when the node's turn has ended.
     private func poll(_ node: RingNode) {
-        guard var current = cursor.take(), case let wanted = current.wanted else { return }
+        guard var current = cursor.take() else { return }
+        while let chunk = current.next() {
+            if world.slots.allSatisfy(isIntact) { check(chunk) }
+            // A follower that restarts has only this.
+            if clients.random.chance(permille: 50) { current = FeedCursor(at: chunk.progress) }
+        }
+        let wanted: [FeedPosition] = current.wanted
         for (position, answer) in zip(wanted, node.service.feed.reply(to: wanted).answers) {
             if current.take(answer, after: position), case .junction = answer { junctionCount += 1 }
             if answer == .lost { losses[position, default: 0] += 1 }
             guard losses[position, default: 0] < Self.attemptsMax else { return gapCount += 1 }
-        }
-        while let chunk = current.next() {
-            if world.slots.allSatisfy(isIntact) { check(chunk) }
-            // A follower that restarts has only this.
-            if clients.random.chance(permille: 50) { return cursor = FeedCursor(at: chunk.progress) }
         }
         cursor = current
     }
