@@ -1,3 +1,4 @@
+import CTorcGNU
 import Glibc
 import TorcBase
 import TorcBench
@@ -8,6 +9,7 @@ import TorcModel
 /// `torc` from its arguments to its exit code.
 enum Program {
     static func run(_ arguments: [String]) -> ExitCode {
+        keepFreedMemory()
         let flags = Settings.flags
         do throws(FlagError) {
             switch try flags.parse(arguments, into: Settings()) {
@@ -26,6 +28,13 @@ enum Program {
             Printer(names: false).error(flags.complaint(error))
             return .usage
         }
+    }
+
+    /// Backups and imports pass through buffers of a megabyte. By default glibc returns each to the system, and takes a page fault
+    /// for every 4 KiB of the next one.
+    private static func keepFreedMemory() {
+        mallopt(M_MMAP_THRESHOLD, 8 << 20)
+        mallopt(M_TRIM_THRESHOLD, 16 << 20)
     }
 
     private static func run(_ settings: Settings, _ operands: ArraySlice<[UInt8]>) -> ExitCode {
