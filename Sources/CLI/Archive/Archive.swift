@@ -26,8 +26,8 @@ final class Archive {
         return "\(windows[0]), …, " + windows.suffix(Self.windowsShownMax - 1).joined(separator: ", ")
     }
 
-    /// Builds a backup of that time in a temporary file. All that goes into it has been checked by then.
-    func state(at wanted: RestoreTime) throws(CLIError) -> BackupChain {
+    /// Reads and checks all files that the state of that time needs.
+    func state(at wanted: RestoreTime) throws(CLIError) -> any SavedState {
         guard !catalog.isEmpty else { throw .refused("\(folder) is no archive: it has no file that torc ARCHIVE has written") }
         let time: Timestamp? = if case .at(let time) = wanted { time } else { catalog.windows.last?.times.upperBound }
         guard let time, let (snapshot, segments, candidates) = catalog.plan(for: time) else {
@@ -35,13 +35,14 @@ final class Archive {
         }
         let point: FeedChunk.Point = try point(for: time, in: candidates)
         let base: BackupChain = try BackupChain([BackupStore.path(of: SegmentName.ofSnapshot(snapshot), in: folder)], in: store)
-        let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder)
+        let replay: ArchiveReplay = try ArchiveReplay(
+            over: base, named: folder, asOf: min(max(point.time, point.latestWrite), time))
         var isDone: Bool = false
         try forEachChunk(of: segments, ring: base.head.ring) { chunk throws(CLIError) in
             if !isDone { try replay.add(chunk) }
             isDone = isDone || chunk.point == point
         }
-        return try replay.finish(asOf: min(max(point.time, point.latestWrite), time))
+        return replay
     }
 
     /// The last consistent point without a write after `time`.

@@ -4,7 +4,7 @@ import TorcModel
 ///
 /// Each slot is told by the newest file that has more of it than that it stayed the same. What that one leaves out it names, and an
 /// older one has it.
-struct BackupChain {
+struct BackupChain: SavedState {
     private struct Link {
         let file: BackupFile
         let head: BackupHead
@@ -45,7 +45,6 @@ struct BackupChain {
     /// From the latest file alone: an older one may hold users that were deleted since.
     var configuration: RingConfiguration { links.last?.configuration ?? RingConfiguration() }
 
-    /// True if the latest file lacks a part that an older one has.
     func hasOnlyOlder<Item>(_ part: (RingConfiguration) -> [Item]) -> Bool {
         part(configuration).isEmpty && links.contains { !part($0.configuration).isEmpty }
     }
@@ -53,7 +52,7 @@ struct BackupChain {
     /// The version at which it has each slot.
     var versions: [Version] { links.last?.check.versions ?? [] }
 
-    var hasPages: Bool { links.contains(where: \.check.hasPages) }
+    var needsTrialRun: Bool { links.contains(where: \.check.hasPages) }
 
     private func open(_ file: BackupFile) throws(CLIError) -> BackupReader {
         try file.rewind()
@@ -85,8 +84,6 @@ struct BackupChain {
         case marked([UInt64], BackupCheck)
     }
 
-    /// Every entry as it was at last, once, slot by slot.
-    /// - Parameter progress: is told after each slot how much of the files has been read, from 0 to 1.
     func forEachEntry(
         _ body: (KeyedEntry, Slot) throws(CLIError) -> Void, progress: (Double) -> Void
     ) throws(CLIError) {

@@ -7,21 +7,19 @@ import TorcProtocol
 ///
 /// Invariant: no key is written twice. So what nobody said the fate of is simply sent again.
 final class KeyWriter: PageSink {
-    private typealias Request = (target: String, body: [UInt8])
-
-    private static let batchBytes = 1 << 20
-    /// So many are sent before the answer to the first one is read.
-    private static let openMax = 4
+    private static let batchBytes: Int = 512 << 10
 
     private let ring: RingLine
-    private var next = EntryRun()
+    private let posts: ParallelPosts
+    /// The entries of the next request, in the form of an `EntryRun`, and their number.
+    private var next: ByteWriter = ByteWriter()
+    private var count: Int = 0
     /// Whose names those in `next` are; nil: they are keys of database 0, which say themselves where they belong.
     private var slot: Slot?
     /// Whether they are of collections with pages.
     private var areParts = false
-    private var open: [Request] = []
 
-    init(_ ring: RingLine) { self.ring = ring }
+    init(_ place: RingPlace) { (ring, posts) = (place.connect(), ParallelPosts(connect: place.connect)) }
 
     /// Where the ring keeps database 0.
     func layout() throws(CLIError) -> DatabaseLayout {
@@ -68,7 +66,7 @@ final class KeyWriter: PageSink {
     }
 
     func addPart(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
-        if next.count >= HTTPPagesRequest.countMax { try flush() }
+        if count >= HTTPPagesRequest.countMax { try flush() }
         try append(item, in: slot, isPart: true)
     }
 
@@ -88,57 +86,25 @@ final class KeyWriter: PageSink {
         if slot != self.slot || isPart != areParts { try flush() }
         (self.slot, areParts) = (slot, isPart)
         // A request has room for any entry, but not for more than that.
-        if !next.isEmpty, next.bytes.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }
-        next.append(item)
+        if count > 0, next.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }
+        next.write(item)
+        count += 1
     }
 
     /// All is written.
     func finish() throws(CLIError) {
         try flush()
-        while !open.isEmpty { try settle() }
+        try posts.finish()
     }
 
     private func flush() throws(CLIError) {
-        guard !next.isEmpty else { return }
-        while open.count >= Self.openMax { try settle() }
-        var writer = ByteWriter(reserving: next.bytes.count + 4)
-        writer.write(next)
+        guard count > 0 else { return }
+        var writer: ByteWriter = ByteWriter(reserving: next.count + 4)
+        writer.write(UInt32(count))
+        writer.writeRaw(next.bytes)
         let path = areParts ? HTTPPagesRequest.path : HTTPNodeRequest.entriesPath
-        let request = (path + (slot.map { "?slot=\($0.index)" } ?? ""), writer.bytes)
-        open.append(request)
-        next = EntryRun()
-        do throws(CLIError) {
-            try send(request)
-        } catch {
-            try sendAgain(after: error)
-        }
-    }
-
-    private func send(_ request: Request) throws(CLIError) {
-        try ring.current().ask("POST", request.target, request.body)
-    }
-
-    /// Reads the answer to the first that is under way.
-    private func settle() throws(CLIError) {
-        do throws(CLIError) {
-            _ = try ring.current().readAnswer()
-            ring.noteSuccess()
-            open.removeFirst()
-        } catch {
-            try sendAgain(after: error)
-        }
-    }
-
-    private func sendAgain(after error: CLIError) throws(CLIError) {
-        var error = error
-        while true {
-            try ring.recover(from: error)
-            do throws(CLIError) {
-                for request in open { try send(request) }
-                return
-            } catch let again {
-                error = again
-            }
-        }
+        next.removeAll(keepingCapacity: true)
+        count = 0
+        try posts.post(writer.bytes, to: path + (slot.map { "?slot=\($0.index)" } ?? ""))
     }
 }

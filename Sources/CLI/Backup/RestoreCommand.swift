@@ -20,21 +20,21 @@ struct RestoreCommand {
         guard !isPartial || !(question.skipsKeys || question.replacesUsers) else {
             throw .refused("-prefix and -database restore only keys, so they take neither -no-keys nor -replace-users")
         }
-        let chain: BackupChain
+        let saved: any SavedState
         let census: PageCensus
         do throws(CLIError) {
-            chain = try openChain()
-            census = question.skipsKeys ? PageCensus() : try countPages(of: chain)
+            saved = try openState()
+            census = question.skipsKeys ? PageCensus() : try countPages(of: saved)
         } catch {
             throw CLIError(message: "\(error.message); nothing was restored", code: error.code)
         }
-        if needsEmptyRing { try checkIsEmpty(KeyWriter(place.connect())) }
-        var report: TransferReport = isPartial ? try restoreKeys(chain, census) : try restoreAll(chain, census)
-        if question.time != nil { report.text += ", as of \(chain.head.time.rfc3339)" }
+        if needsEmptyRing { try checkIsEmpty(KeyWriter(place)) }
+        var report: TransferReport = isPartial ? try restoreKeys(saved, census) : try restoreAll(saved, census)
+        if question.time != nil { report.text += ", as of \(saved.head.time.rfc3339)" }
         return report
     }
 
-    private func openChain() throws(CLIError) -> BackupChain {
+    private func openState() throws(CLIError) -> any SavedState {
         let store: BackupStore = try BackupStore(keyFile: question.keyFile)
         if let time = question.time { return try Archive(question.files[0], in: store).state(at: time) }
         guard !BackupStore.isFolder(question.files[0]) else {
@@ -46,10 +46,10 @@ struct RestoreCommand {
     private var needsEmptyRing: Bool { prefix.isEmpty && !question.skipsKeys && !question.merges && !question.flushes }
 
     /// Refuses what can be foreseen, since the ring's keys are deleted next.
-    private func checkBeforeFlush(_ chain: BackupChain, _ census: PageCensus, _ ring: KeyWriter) throws(CLIError) {
+    private func checkBeforeFlush(_ saved: any SavedState, _ census: PageCensus, _ ring: KeyWriter) throws(CLIError) {
         try ring.checkPermission()
         var sizes: [Int: UInt64] = [:]
-        try chain.forEachEntry { item, slot throws(CLIError) in
+        try saved.forEachEntry { item, slot throws(CLIError) in
             try KeyWriter.checkKind(of: item, in: slot)
             let owner: Database? =
                 item.pagesID(in: slot).map { census.database(of: $0, in: slot) }
@@ -57,20 +57,20 @@ struct RestoreCommand {
             if let owner { sizes[Int(owner.number), default: 0] += UInt64(item.key.count + item.entry.value.count) }
         } progress: { _ in
         }
-        guard !sizes.isEmpty else { throw .refused("\(chain.name) has no key to restore: check the file, -database and -prefix") }
+        guard !sizes.isEmpty else { throw .refused("\(saved.name) has no key to restore: check the file, -database and -prefix") }
         if let limit = try place.connect().settings().limitsExceeded(by: sizes.map { ($0, $1) }).first {
             throw .refused(limit.text)
         }
     }
 
-    private func restoreAll(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
-        if question.skipsKeys, chain.configuration.isEmpty { throw .refused("the backup has neither users nor settings") }
-        if !question.skipsUsers, chain.hasOnlyOlder(\.users) { warnOfMissing("users") }
-        if !question.skipsSettings, chain.hasOnlyOlder(\.settings) { warnOfMissing("settings") }
-        let configuration: ConfigurationRestore = ConfigurationRestore(chain.configuration, question, place)
+    private func restoreAll(_ saved: any SavedState, _ census: PageCensus) throws(CLIError) -> TransferReport {
+        if question.skipsKeys, saved.configuration.isEmpty { throw .refused("the backup has neither users nor settings") }
+        if !question.skipsUsers, saved.hasOnlyOlder(\.users) { warnOfMissing("users") }
+        if !question.skipsSettings, saved.hasOnlyOlder(\.settings) { warnOfMissing("settings") }
+        let configuration: ConfigurationRestore = ConfigurationRestore(saved.configuration, question, place)
         var report: TransferReport = TransferReport(text: "0 keys restored", entries: 0, bytes: 0)
         if !question.skipsKeys {
-            report = try configuration.suspendingLimits { () throws(CLIError) in try restoreKeys(chain, census) }
+            report = try configuration.suspendingLimits { () throws(CLIError) in try restoreKeys(saved, census) }
         }
         let (settings, users): (Int, Int) = try configuration.apply()
         report.configurationCounts = (settings, users)
@@ -84,17 +84,17 @@ struct RestoreCommand {
         RingConfiguration.warn("the latest file has no \(part); to get those of an older one, restore that with -no-keys")
     }
 
-    private func restoreKeys(_ chain: BackupChain, _ census: PageCensus) throws(CLIError) -> TransferReport {
-        let ring: KeyWriter = KeyWriter(place.connect())
+    private func restoreKeys(_ saved: any SavedState, _ census: PageCensus) throws(CLIError) -> TransferReport {
+        let ring: KeyWriter = KeyWriter(place.startingAtLeader())
         let layout: DatabaseLayout = try ring.layout()
         if question.flushes {
-            do throws(CLIError) { try checkBeforeFlush(chain, census, ring) } catch {
+            do throws(CLIError) { try checkBeforeFlush(saved, census, ring) } catch {
                 throw CLIError(message: "\(error.message); nothing was deleted or restored", code: error.code)
             }
             try KeyRemover.removeKeys(of: database, withPrefix: prefix, from: place)
         }
         do throws(CLIError) {
-            return try write(chain, census, to: ring, layout)
+            return try write(saved, census, to: ring, layout)
         } catch {
             let state: String =
                 question.flushes
@@ -123,17 +123,17 @@ struct RestoreCommand {
             && (prefix.isEmpty || owner.key(of: item.key).starts(with: prefix))
     }
 
-    private func countPages(of chain: BackupChain) throws(CLIError) -> PageCensus {
+    private func countPages(of saved: any SavedState) throws(CLIError) -> PageCensus {
         var census = PageCensus()
-        guard chain.hasPages else { return census }
-        try chain.forEachEntry { item, slot throws(CLIError) in
+        guard saved.needsTrialRun else { return census }
+        try saved.forEachEntry { item, slot throws(CLIError) in
             try census.add(item, in: slot, isWanted: isWanted(item, in: slot))
         } progress: { _ in
         }
         return census
     }
 
-    private func write(_ chain: BackupChain, _ census: PageCensus, to ring: KeyWriter, _ layout: DatabaseLayout)
+    private func write(_ saved: any SavedState, _ census: PageCensus, to ring: KeyWriter, _ layout: DatabaseLayout)
         throws(CLIError) -> TransferReport
     {
         var pace = Pace(bytesPerSecond: question.bytesPerSecond)
@@ -142,7 +142,7 @@ struct RestoreCommand {
         var sum = BackupSum()
         var (keys, scripts): (UInt64, UInt64) = (0, 0)
         var collections: CollectionRouter?
-        try chain.forEachEntry { item, slot throws(CLIError) in
+        try saved.forEachEntry { item, slot throws(CLIError) in
             if collections?.slot != slot {
                 try collections?.finish()
                 collections = CollectionRouter(slot, census, to: ring, layout)

@@ -7,13 +7,15 @@ import TorcUV
 struct RingPlace {
     let id: String
     /// Those that the user named, then the others.
-    let servers: [NodeAddress]
+    private(set) var servers: [NodeAddress]
     let timeout: Duration
     /// The ACL user that `torc` logs in as.
     let user: String
     /// True if it follows another ring.
     let isStandby: Bool
     private let access: Access
+    /// The address of the node that leads all shards, if one does.
+    private let leader: NodeAddress?
 
     init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(CLIError) {
         let status: TorcStatus
@@ -27,6 +29,8 @@ struct RingPlace {
         isStandby = status.ring.contains { $0.name == "standby_of" }
         let others = status.nodes.filter { $0.liveness == "alive" }.compactMap { NodeAddress($0.addr) }
         self.servers = servers + others.filter { !servers.contains($0) }
+        let leaderID: String? = status.ring.first { $0.name == "leader" }?.value
+        leader = status.nodes.first { $0.id == leaderID }.flatMap { NodeAddress($0.addr) }
         self.timeout = timeout
         user = client.options.user ?? "default"
     }
@@ -36,6 +40,17 @@ struct RingPlace {
         if isStandby {
             throw .refused("\(servers[0]) is in a standby, which cannot be followed: name the ring that takes the writes")
         }
+    }
+
+    /// For bulk writes, which then need no forwarding. Behind a tunnel the leader's address may lead nowhere, or to another ring.
+    func startingAtLeader() -> RingPlace {
+        guard let leader, leader != servers[0], let line = try? connect(to: leader, patience: .seconds(1)),
+            (try? line.ask("GET", "/cluster")) != nil, let status = (try? line.readAnswer()).flatMap(TorcStatus.init(json:)),
+            status.ring.contains(where: { $0.name == "id" && $0.value == id })
+        else { return self }
+        var place: RingPlace = self
+        place.servers = [leader] + servers.filter { $0 != leader }
+        return place
     }
 
     func connect() -> RingLine { RingLine(servers, access, patience: timeout) }

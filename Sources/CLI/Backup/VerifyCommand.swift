@@ -66,7 +66,7 @@ struct VerifyCommand: Equatable {
         return .ok
     }
 
-    /// What a restore of a chain would bring, including the keys that have expired since.
+    /// What a restore would bring, including the keys that have expired since.
     private struct Summary {
         let name: String
         let head: BackupHead
@@ -75,12 +75,12 @@ struct VerifyCommand: Equatable {
         /// Nil unless it is of an archive.
         var windows: [ClosedRange<Timestamp>]?
 
-        init(of chain: BackupChain) throws(CLIError) {
-            (name, head) = (chain.name, chain.head)
+        init(of saved: any SavedState) throws(CLIError) {
+            (name, head) = (saved.name, saved.head)
             var (census, progress): (PageCensus, ProgressLine) = (PageCensus(), ProgressLine("counting"))
             defer { progress.end() }
             var (sum, keyCount): (BackupSum, Int) = (BackupSum(), 0)
-            try chain.forEachEntry { item, slot throws(CLIError) in
+            try saved.forEachEntry { item, slot throws(CLIError) in
                 try KeyWriter.checkKind(of: item, in: slot)
                 try census.add(item, in: slot, isWanted: true)
                 sum.add(item)

@@ -50,7 +50,7 @@ final class StandbyCommand {
             guard let state = ring.state, state.phase != .copying else { return nil }
             return BackupReader.decode(state.progress)
         }
-        let keys: KeyWriter = KeyWriter(ring.place.connect())
+        let keys: KeyWriter = KeyWriter(ring.place)
         for database in options.flushes ? [] : [.zero] + Database.others {
             guard let key = try keys.anyKey(in: database) else { continue }
             throw CLIError(message: "the ring has keys of its own, such as \(key): -flush deletes them", code: .keyNotFound)
