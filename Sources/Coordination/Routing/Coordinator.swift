@@ -55,6 +55,8 @@ package final class Coordinator: LocalCoordinator {
     private var wasOneShard: Bool = false
     /// Called when the ring has become one shard, or several.
     package var onShapeChange: () -> Void = {}
+    /// Tells the simulator the token of a request that is sent again, although an earlier attempt may have run.
+    package var onResend: ((UInt64) -> Void)?
     var calls = SampledTimes<UInt64>()
     /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
@@ -245,6 +247,7 @@ package final class Coordinator: LocalCoordinator {
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
             consistency: request.consistency, key: request.key, operation: request.operation, lane: request.lane)
+        if message.isResend { onResend?(request.token) }
         request.target = server
         request.firstEpoch = message.firstEpoch
         request.openSends += 1

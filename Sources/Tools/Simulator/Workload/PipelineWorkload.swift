@@ -4,11 +4,16 @@ import TorcModel
 import TorcRedis
 
 /// One connection after another that sends a pipeline over the keys of `CrossSlotWorkload`, to one node and under the server's own
-/// `OrderGate`. The history orders each command after those before it in its pipeline.
+/// `OrderGate`. The history orders each command after those before it in its pipeline, except after a resent read, which may
+/// see the writes behind it (docs/design/consistency.md#pipelines).
 final class PipelineWorkload: SideWorkload {
     private struct Command {
         let step: CrossSlotWorkload.Step
         var outcome: Outcome??
+        /// Nil unless it was sent by itself.
+        var token: UInt64?
+        /// True for a read that was resent after a later write had been submitted.
+        var maySeeLaterWrites: Bool = false
     }
 
     private unowned let crossSlot: CrossSlotWorkload
@@ -61,12 +66,20 @@ final class PipelineWorkload: SideWorkload {
     private func sendNext() {
         let (index, step): (Int, CrossSlotWorkload.Step) = (sentCount, commands[sentCount].step)
         (sentCount, openCount) = (sentCount + 1, openCount + 1)
-        clients.send(atOnceTo: node) { coordinator, token in
+        clients.send(atOnceTo: node) { [unowned self] coordinator, token in
+            commands[index].token = token
             coordinator.submit(.procedure(step.procedure), key: [], slot: step.slot, consistency: .quorum, token: token)
         } hear: { [unowned self] in
             (commands[index].outcome, openCount) = (.some($0), openCount - 1)
             goOn()
         }
+    }
+
+    func onResend(_ token: UInt64) {
+        guard let index = commands.firstIndex(where: { $0.token == token }), !commands[index].step.procedure.isWrite,
+            commands[index...].contains(where: { $0.token != nil && $0.step.procedure.isWrite })
+        else { return }
+        commands[index].maySeeLaterWrites = true
     }
 
     /// Nothing else is taken up until it is answered.
@@ -105,7 +118,7 @@ final class PipelineWorkload: SideWorkload {
         var previous: Int?
         for command in exchange(&commands, with: [])
         where crossSlot.end(command.step, with: command.outcome ?? nil, after: previous) {
-            previous = command.step.number
+            if command.maySeeLaterWrites { world.skip(\.resentReads) } else { previous = command.step.number }
         }
         start()
     }
