@@ -52,7 +52,7 @@ final class CrossSlotWorkload: SideWorkload {
     private static func key(_ index: Int) -> String { "{x\(index % 4)}\(index)" }
 
     func start() {
-        for _ in 0..<4 { transact() }
+        for client: UInt64 in 0..<4 { transact(as: client) }
         let elements: [String] = (0..<Self.elements).map { String(repeating: "e", count: 70) + String($0) }
         send(Self.procedure([["rpush", Self.lists[0]] + elements], isWrite: true), in: Self.slots[0], pause: .zero) {
             [unowned self] in
@@ -98,16 +98,16 @@ final class CrossSlotWorkload: SideWorkload {
 
     // MARK: Appends
 
-    private func transact() {
+    private func transact(as client: UInt64) {
         world.schedule(after: clients.random.duration(in: .zero ... .milliseconds(120))) { [unowned self] in
             guard !clients.isStopped else { return }
             let keys: [Int] = Array((0..<Self.keyCount).shuffled(using: &clients.random).prefix(3))
             switch Int.random(in: 0..<7, using: &clients.random) {
-            case 0: run(beginScript(from: keys[0]))
-            case 1: run(beginObserving(Array(keys.prefix(1)), appends: 1))
+            case 0: run(beginScript(from: keys[0]), as: client)
+            case 1: run(beginObserving(Array(keys.prefix(1)), appends: 1), as: client)
             // A leader that is cut off from all others can still be asked this.
-            case 2: run(beginObserving([keys[0], (keys[0] + 4) % Self.keyCount], appends: 0))
-            case let kind: run(beginObserving(keys, appends: kind - 3))
+            case 2: run(beginObserving([keys[0], (keys[0] + 4) % Self.keyCount], appends: 0), as: client)
+            case let kind: run(beginObserving(keys, appends: kind - 3), as: client)
             }
         }
     }
@@ -145,16 +145,18 @@ final class CrossSlotWorkload: SideWorkload {
         return Step(number: number, procedure: procedure, slot: Self.slots[key % 4], began: world.now) { $0 }
     }
 
-    /// Every third is named, and sent again until its outcome is known.
-    private func run(_ step: Step, retries: Int = 0) {
+    /// Every third is named, and sent again until its outcome is known. A client keeps its origin: a shard that has dropped the marks
+    /// of too many origins cannot tell a new write from a forgotten one, and `Workload` allows no such answer.
+    private func run(_ step: Step, as client: UInt64, retries: Int = 0) {
         let isNamed: Bool = step.procedure.isWrite && step.number % 3 == 0
-        let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | UInt64(step.number)), number: 1)
+        let id: RequestID = RequestID(origin: RequestID.originOfClient(44 << 32 | client), number: UInt64(step.number))
         let name: ClientRequest? = isNamed ? ClientRequest(id: id, isRetry: retries > 0) : nil
         send(step.procedure, in: step.slot, as: name, pause: .zero) { [unowned self] outcome in
             // A refusal says nothing of the earlier attempts.
             let isInDoubt: Bool = Self.values(of: outcome) == nil && (retries > 0 || outcome?.mayHaveWritten != false)
-            if !isInDoubt { _ = end(step, with: outcome) } else if isNamed, retries < 3 { return run(step, retries: retries + 1) }
-            transact()
+            if isInDoubt, isNamed, retries < 3 { return run(step, as: client, retries: retries + 1) }
+            if !isInDoubt { _ = end(step, with: outcome) }
+            transact(as: client)
         }
     }
 
