@@ -314,6 +314,27 @@ final class ShapeTests: XCTestCase {
         XCTAssertEqual(answers.map { DatabaseRing.text(of: ring.wait(for: $0)) }, (1...20).map { ":\($0)" })
     }
 
+    /// The simulator's patience after a split rests on this bound.
+    func test_request_thatWaitsItsTurnAfterASplit_inVain_endsAfterThreeTimeouts() throws {
+        var answers: [() -> Outcome?] = []
+        let follower = ring.followers[0]
+        let coordinator = try XCTUnwrap(follower.node).coordinator
+        onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
+            answers = (0..<2).flatMap { _ in ring.send(ring.commands("incr {db2}b", in: .zero), in: slots[1], to: follower) }
+        }
+        ring.nodes.intercept = {
+            switch $0 {
+            case .request, .requests, .append: !coordinator.service.isOneShard
+            default: false
+            }
+        }
+        XCTAssertTrue(ring.nodes.run(until: { !coordinator.serial.isEmpty }))
+        ring.nodes.run(for: .seconds(3))
+        XCTAssertNotNil(answers[0]())
+        XCTAssertNil(answers[1]())
+        XCTAssertTrue(ring.nodes.run(until: { answers[1]() != nil }, within: .milliseconds(2_400)))
+    }
+
     func test_split_ofTheOnlyShard_isKnownToAllNodesBeforehand() {
         let nodes = running.compactMap(\.node)
         XCTAssertFalse(nodes.contains { $0.service.isSplitDue })

@@ -195,11 +195,16 @@ final class Workload {
     /// A request is not timed out while it waits behind long commands.
     private static let roundsBehindLongCommands: Int = 10
 
-    private func awaitAnswer(to token: UInt64, attempt: Int, rounds: Int) {
-        world.schedule(after: Workload.patience) { [unowned self] in
+    /// A request that is open at a split waits its turn behind the others of its connection, and gets two more timeouts for that.
+    private static let patienceAfterSplit: Duration = patience + .milliseconds(3_500)
+
+    private func awaitAnswer(to token: UInt64, attempt: Int, rounds: Int, for span: Duration = Workload.patience) {
+        world.schedule(after: span) { [unowned self, since = world.now] in
             guard let item = pending[token], item.retriesLeft == attempt else { return }
             if rounds > 1, isAtRunningNode(item) {
                 awaitAnswer(to: token, attempt: attempt, rounds: rounds - 1)
+            } else if isAtRunningNode(item), let splitAt = world.nodes[item.node].splitAt, splitAt > since {
+                awaitAnswer(to: token, attempt: attempt, rounds: 1, for: (splitAt + Self.patienceAfterSplit).since(world.now))
             } else {
                 noAnswer(token)
             }

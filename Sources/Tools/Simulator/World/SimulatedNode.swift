@@ -42,6 +42,8 @@ package final class SimulatedNode {
     var mayFail = false
 
     var seals = SealWatch()
+    /// When the process last learned that the ring's one shard has split.
+    private(set) var splitAt: Instant?
 
     // Links
     var links: [NodeID: Connection] = [:]
@@ -191,6 +193,9 @@ package final class SimulatedNode {
         process.service.executor.runner = makeRunner()
         process.coordinator.provisional.onRelease = { [unowned self] in world.checks.noteRelease(through: $0) }
         process.coordinator.onResend = { [unowned self] in world.pipelines?.onResend($0) }
+        process.coordinator.onShapeChange = { [unowned self, unowned process] in
+            if !process.service.isOneShard { splitAt = world.now }
+        }
         return process
     }
 
