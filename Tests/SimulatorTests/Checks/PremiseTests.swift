@@ -28,4 +28,26 @@ final class PremiseTests: XCTestCase {
         XCTAssertGreaterThan(own.count, 8)
         XCTAssertLessThanOrEqual(Set(own.map(\.origin)).count, 4)
     }
+
+    /// - Returns: a ring at rest, at a moment when a mark of the change feed has not reached all copies.
+    private func makeWorldAmidAMark() -> World {
+        let world = makeWorld([.across, .reshape, .feed])
+        XCTAssertNil(world.run())
+        for _ in 0..<2_000 where !world.checks.isAnyEntryUnderWay(in: world) { world.run(for: .microseconds(500)) }
+        XCTAssertNotNil(world.checks.unsettled(in: world))
+        return world
+    }
+
+    func test_markOfTheFeed_thatIsUnderWay_doesNotUnsettleTheRing() {
+        let world = makeWorldAmidAMark()
+        world.checkItIsStillSettled()
+        XCTAssertNil(world.failure)
+    }
+
+    func test_markOfTheFeed_thatNeverArrives_unsettlesTheRing() {
+        let world = makeWorldAmidAMark()
+        for node in world.nodes { node.pause(for: .seconds(60)) }
+        world.checkItIsStillSettled()
+        XCTAssertEqual(world.failure?.law, .settling)
+    }
 }

@@ -14,6 +14,17 @@ extension Checks {
         return problems.compactMap(\.self).first ?? unsettledGateways(in: world)
     }
 
+    /// Whether a complete copy's log ends elsewhere than the committed one, or is not committed up to there.
+    func isAnyEntryUnderWay(in world: World) -> Bool {
+        world.slots.contains { slot in
+            guard let end = model(of: slot)?.committedEnd else { return false }
+            return world.nodes.contains { node in
+                guard let replica = node.process?.replicator.replica(slot), replica.isComplete else { return false }
+                return replica.log.commit != end || replica.log.position != end
+            }
+        }
+    }
+
     /// Where the workload has ttls of days, they are some seconds longer than this.
     static let longTTL = Duration.seconds(2 * 86_400)
 

@@ -109,8 +109,14 @@ extension World {
     private func checkItStays() {
         let configurations = counters.configurations
         run(for: .seconds(3))
-        guard failure == nil else { return }
-        if let what = checks.unsettled(in: self) { fail(.settling, "it did not last: \(what)") }
-        if counters.configurations != configurations { fail(.settling, "slots go on changing hands") }
+        checkItIsStillSettled()
+        if failure == nil, counters.configurations != configurations { fail(.settling, "slots go on changing hands") }
+    }
+
+    /// The change feed marks the logs of an idle ring too, so a mark may be on its way just now. It has to arrive.
+    func checkItIsStillSettled() {
+        if settings.hasFollower { _ = run(upTo: .seconds(3)) { !checks.isAnyEntryUnderWay(in: self) } }
+        guard failure == nil, let what = checks.unsettled(in: self) else { return }
+        fail(.settling, "it did not last: \(what)")
     }
 }
