@@ -60,6 +60,7 @@ package final class Replicator {
     let scrubber: Scrubber
     let antiEntropy: AntiEntropy = AntiEntropy()
     let repairer: CopyRepairer = CopyRepairer()
+    package let feedTail: FeedTail = FeedTail()
     let patcher: PatchApplier = PatchApplier()
     package let loading: DataLoading = DataLoading()
     package let readReplicas: ReadReplicas
@@ -142,7 +143,7 @@ package final class Replicator {
             paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
             excuses, fullMember,
             integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher, loading,
-            fitness,
+            fitness, feedTail,
         ]
         census.ringSlotCount = settings.slotCount
         if isPersistent { census.tallies.unsaved = ChangedSlots() }
@@ -307,6 +308,7 @@ package final class Replicator {
         backlog.noteSize(of: replica)
         for entry in replica.log.entries(after: replica.log.start) where entry.version <= replica.log.commit {
             backlog.add(entry, of: replica.shard)
+            feedTail.add(entry, of: replica.shard)
         }
     }
 

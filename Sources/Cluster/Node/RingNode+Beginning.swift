@@ -54,6 +54,7 @@ extension RingNode {
             return try comeBackFromMixedFiles(memory)
         }
         try replicator.bootstrap.restore()
+        service.feed.resume()
         if !replicator.has(.forgetLeases) { replicator.confirmations.noteRestart(at: now) }
         beginTrial(memory?.records ?? [], hasSeeds: hasSeeds)
     }

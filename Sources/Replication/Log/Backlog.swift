@@ -18,9 +18,10 @@ struct Backlog {
     private(set) var bytesMax: Int
 
     init(_ settings: ReplicatorSettings) {
-        limits = settings.backlogBytesMax...max(settings.backlogBytesMax, settings.largeBacklogBytesMax)
-        bytesMax = limits.lowerBound
+        self.init(limits: settings.backlogBytesMax...max(settings.backlogBytesMax, settings.largeBacklogBytesMax))
     }
+
+    init(limits: ClosedRange<Int>) { (self.limits, bytesMax) = (limits, limits.lowerBound) }
 
     mutating func add(_ entry: LogEntry, of shard: ShardID) {
         bytes += entry.size

@@ -91,6 +91,7 @@ extension Replicator {
             let entry = replica.log[index]
             if reportsEntries {
                 delegate?.willApply(entry, after: Swift.exchange(&previous, with: entry.version), in: replica)
+                feedTail.add(entry, of: replica.shard)
             }
             apply(entry, to: replica)
             if isKept { backlog.add(entry, of: replica.shard) }
@@ -267,11 +268,12 @@ extension Replicator {
         }
     }
 
-    /// Trims committed entries up to `version`, unless a copy will need them.
+    /// Trims committed entries up to `version`, unless a copy or a follower will need them.
     /// - Parameter isFull: true if the backlog is full. Then only copies within the ring keep entries.
     func trim(_ replica: Replica, through version: Version, isFull: Bool = false) {
         guard version > replica.log.start else { return }
-        let version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
+        var version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
+        if reportsEntries, !isFull { version = feedTail.trimmable(of: replica.shard, through: version) }
         let shard = replica.shard
         replica.log.trim(through: version) { old in
             store.removeLogEntry(old, of: shard)

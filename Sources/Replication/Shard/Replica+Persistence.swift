@@ -7,9 +7,11 @@ extension Replica {
     // On disk: do not change them.
     private static let corruptFlag: UInt8 = 1
     private static let disputedFlag: UInt8 = 2
+    private static let followedFlag: UInt8 = 4
 
     /// All that a reconfiguration must remember (docs/design/handover.md).
-    func encodeRecord() -> [UInt8] {
+    /// - Parameter isFollowed: whether the node keeps a `FeedTail`.
+    func encodeRecord(isFollowed: Bool = false) -> [UInt8] {
         var writer = ByteWriter()
         writer.write(configuration)
         writer.write(previousMembers)
@@ -19,7 +21,8 @@ extension Replica {
         writer.write(acceptor.promised)
         writer.write(acceptor.accepted)
         writer.write(floor)
-        writer.write((isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0))
+        let integrityFlags: UInt8 = (isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0)
+        writer.write(integrityFlags | (isFollowed ? Self.followedFlag : 0))
         writer.write(repairSource)
         guard let wide else { return writer.bytes }
         // Leftover data has no configuration to name its slots.
@@ -31,7 +34,7 @@ extension Replica {
         return writer.bytes
     }
 
-    func restoreRecord(_ bytes: [UInt8]) throws(DecodeError) {
+    func restoreRecord(_ bytes: [UInt8], ifFollowed: () -> Void = {}) throws(DecodeError) {
         var reader = ByteReader(bytes)
         configuration = try reader.readOptional()
         previousMembers = try reader.readArray(elementBytesMin: 13)
@@ -46,6 +49,7 @@ extension Replica {
             let flags = try reader.readUInt8()
             isCorrupt = flags & Self.corruptFlag != 0
             isDisputed = flags & Self.disputedFlag != 0
+            if flags & Self.followedFlag != 0 { ifFollowed() }
             repairSource = try reader.readOptional()
         }
         if !reader.isAtEnd, !isWide { widen(to: try reader.read()) }

@@ -87,7 +87,7 @@ package final class Bootstrap: ReplicationPart {
     ) throws(StoreError) {
         do throws(DecodeError) {
             switch key {
-            case .shard(let shard): try replica(shard).restoreRecord(value)
+            case .shard(let shard): try replica(shard).restoreRecord(value, ifFollowed: replicator.feedTail.restore)
             case .progress(let shard): try replica(shard).restoreProgress(value)
             case .request(let shard, _):
                 var reader = ByteReader(value)

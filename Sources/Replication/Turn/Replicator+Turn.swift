@@ -163,7 +163,7 @@ extension Replicator {
 
     func flushUnsaved() {
         unsaved.writeRecords { replica in
-            store.setMeta(.shard(replica.shard), to: replica.encodeRecord())
+            store.setMeta(.shard(replica.shard), to: replica.encodeRecord(isFollowed: feedTail.isKept))
             batch.noteChange()
         }
         unsaved.writeProgress { replica in

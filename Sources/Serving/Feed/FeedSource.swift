@@ -9,8 +9,15 @@ package final class FeedSource: ServingPart {
     private static let replyBytesMax: Int = 2 << 20
 
     /// Nil while the ring has no follower.
-    private var backlog: FeedBacklog? { didSet { backupCuts.isFollowed = backlog != nil } }
+    private var backlog: FeedBacklog? {
+        didSet {
+            backupCuts.isFollowed = backlog != nil
+            replicator.feedTail.setKept(backlog != nil)
+        }
+    }
     private var followedUntil: Instant = .zero
+    /// The end of the lease that a start has taken from the disk. It is not passed on, since the follower may be long gone.
+    private var resumedUntil: Instant = .zero
     private var announceAt: Instant = .zero
     private lazy var clock: FeedClock = attached(FeedClock(replicator))
 
@@ -62,13 +69,30 @@ package final class FeedSource: ServingPart {
     private func extendLease(by span: Duration) {
         guard !replicator.isGateway else { return }
         followedUntil = max(followedUntil, now + span)
+        keepEntries()
+    }
+
+    /// Call this at a start, once the shards are restored. If the node had a lease, it serves the entries in their logs again.
+    package func resume() {
+        guard replicator.feedTail.isKept else { return }
+        resumedUntil = now + lease
+        keepEntries()
+        for replica in replicator.configurations.wideShards.map({ replica($0.shard) }) {
+            var previous: Version = replica.log.start
+            for entry in replica.log.entries(after: previous) where entry.version <= replica.log.commit {
+                willApply(entry, after: exchange(&previous, with: entry.version), in: replica)
+            }
+        }
+    }
+
+    private func keepEntries() {
         guard backlog == nil else { return }
         backlog = FeedBacklog(bytesMax: service.settings.feedBytesMax, burstBytesMax: service.settings.feedBurstBytesMax)
     }
 
     /// Earlier releases, which would not understand the message, are in no ring that has wide shards.
     func announce(to node: NodeID) {
-        guard backlog != nil, !replicator.configurations.wideShards.isEmpty else { return }
+        guard now < followedUntil, !replicator.configurations.wideShards.isEmpty else { return }
         send(.feed(.followed(milliseconds: UInt32(clamping: followedUntil.since(now).wholeMilliseconds))), to: node)
     }
 
@@ -83,7 +107,7 @@ package final class FeedSource: ServingPart {
 
     func onTick() {
         guard let backlog else { return }
-        guard now < followedUntil else { return self.backlog = nil }
+        guard now < max(followedUntil, resumedUntil) else { return self.backlog = nil }
         backlog.dropAll(olderThan: lease, now: now)
         clock.onTick()
     }
