@@ -23,12 +23,17 @@ package struct FeedChunk: Equatable, Sendable {
                 cut, time, latestWrite, isConsistent, isFinal
             )
         }
+
+        /// Whether it has every write that was acknowledged a second before `moment`, as a restore promises.
+        package func isRecent(at moment: Timestamp) -> Bool { moment.milliseconds.less(time.milliseconds) <= 1_000 }
     }
 
     /// True if it does not continue the chunk before it. A follower needs a new snapshot then.
     package var isStart: Bool = false
     /// `FeedRecord`s, one after the other.
     package var records: [UInt8] = []
+    /// Together they cover `records`.
+    package var spans: [FeedSpan] = []
     /// Where the feed goes on.
     package var progress: FeedProgress
     /// Set if the chunk ends at one.
@@ -42,6 +47,9 @@ package struct FeedChunk: Equatable, Sendable {
         (self.records, self.progress, self.point) = (writer.bytes, progress, point)
     }
 
+    /// About what it takes in a file.
+    package var size: Int { records.count + 32 * (spans.count + progress.logs.count) }
+
     package func decodedRecords() throws(DecodeError) -> [FeedRecord] {
         var (reader, all): (ByteReader, [FeedRecord]) = (ByteReader(records), [])
         while !reader.isAtEnd { all.append(try reader.read()) }
@@ -53,6 +61,7 @@ extension FeedChunk: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(isStart)
         writer.write(records)
+        writer.write(spans)
         writer.write(progress)
         writer.write(UInt8(point.map { $0.isFinal ? 3 : $0.isConsistent ? 2 : 1 } ?? 0))
         guard let point else { return }
@@ -62,7 +71,8 @@ extension FeedChunk: WireFormat {
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        (isStart, records, progress) = try (reader.readBool(), reader.readBytes(max: Limits.frameBytesMax), reader.read())
+        (isStart, records) = try (reader.readBool(), reader.readBytes(max: Limits.frameBytesMax))
+        (spans, progress) = try (reader.readArray(elementBytesMin: FeedSpan.wireBytesMin), reader.read())
         let kind: UInt8 = try reader.readUInt8()
         guard kind <= 3 else { throw .invalid("point") }
         guard kind > 0 else { return }

@@ -24,6 +24,7 @@ package struct FeedCursor {
     private let filter: FeedFilter
     private var readers: [Reader]
     private var records: ByteWriter = ByteWriter()
+    private var spans: [FeedSpan] = []
     private var latestWrite: Timestamp
 
     package init(at progress: FeedProgress, filter: FeedFilter = FeedFilter()) {
@@ -55,6 +56,7 @@ package struct FeedCursor {
         let mark: UInt64 = marks.contains(0) ? 0 : marks.max() ?? 0
         readers.removeAll { junction.ends.contains($0.log.position) }
         readers += junction.starts.map { Reader(log: FeedProgress.Log(at: $0, mark: mark)) }
+        spans += FeedSpan.spans(of: junction)
     }
 
     /// - Returns: nil until it gets more answers.
@@ -90,6 +92,7 @@ package struct FeedCursor {
     private mutating func finishChunk(at point: FeedChunk.Point?) -> FeedChunk {
         var chunk: FeedChunk = FeedChunk(endingAt: FeedProgress(readers.map(\.log)))
         (chunk.records, chunk.point, chunk.progress.latestWrite) = (records.bytes, point, latestWrite)
+        chunk.spans = exchange(&spans, with: [])
         records = ByteWriter(reserving: min(records.count, Self.chunkBytes))
         return chunk
     }
@@ -119,16 +122,30 @@ package struct FeedCursor {
             else { return }
             records.write(FeedRecord(.flush, of: [database.number], in: slot, at: version))
         }
+        var isPlain: Bool = true
         entry.forEachPlacedChange { change, slot in
-            if filter.wants(change.key, in: slot) { FeedRecord.write(change, in: slot, at: version, to: &records) }
+            guard filter.wants(change.key, in: slot) else { return isPlain = false }
+            FeedRecord.write(change, in: slot, at: version, to: &records)
         }
-        if records.count > sizeBefore { latestWrite = max(latestWrite, entry.timestamp) }
+        let bytes: Int = records.count - sizeBefore
+        if bytes > 0 { latestWrite = max(latestWrite, entry.timestamp) }
+        add(FeedSpan(in: readers[index].log.position.log, at: entry.timestamp, isPlain ? .plain : .init(of: entry), bytes: bytes))
+    }
+
+    /// Of the entries without records, only the prepares matter.
+    private mutating func add(_ span: FeedSpan) {
+        if case .prepare = span.role { return spans.append(span) }
+        guard span.bytes > 0 else { return }
+        guard let last = spans.last, (last.log, last.time, last.role) == (span.log, span.time, span.role) else {
+            return spans.append(span)
+        }
+        spans[spans.count - 1].bytes += span.bytes
     }
 }
 
 extension LogEntry {
     /// Shows each change of a wide shard's entry, patches included.
-    fileprivate func forEachPlacedChange(_ body: (ChangeView, Slot) -> Void) {
+    func forEachPlacedChange(_ body: (ChangeView, Slot) -> Void) {
         let isShown: Bool = forEachView { change in
             if let slot = change.slot { body(change, slot) }
             return true

@@ -11,7 +11,7 @@ package struct SegmentName: Hashable, Sendable, CustomStringConvertible {
     package var numbers: ClosedRange<Int>
     /// The snapshot that its states are restored from, which bears the number of the first segment that it needs. Nil while there is none.
     package var snapshot: Int?
-    /// Of its first and last consistent point; nil if it has none.
+    /// The first and last time at which one of its points can be restored; nil if there is none.
     package var times: ClosedRange<Timestamp>?
 
     package init(numbers: ClosedRange<Int>, snapshot: Int?, times: ClosedRange<Timestamp>?) {

@@ -5,7 +5,7 @@ import XCTest
 
 @testable import torc
 
-/// Archives that are written from made-up chunks. Chunk n sets the key to n, and ends at a point at second n.
+/// Archives that are written from made-up chunks. Chunk n sets the key to n just before second n, and ends at a point at that second.
 final class ArchiveTests: XCTestCase {
     private let key = Array("k".utf8)
     private var folder = ""
@@ -23,10 +23,13 @@ final class ArchiveTests: XCTestCase {
     private func chunk(_ number: Int, isConsistent: Bool = true) -> FeedChunk {
         let version = Version(epoch: 1, sequence: UInt64(number))
         let position = FeedPosition(in: .init(shard: ShardID(0)!, shape: 0), at: version)
-        return FeedChunk(
+        let written = Timestamp(milliseconds: second(number).milliseconds - 1)
+        var chunk = FeedChunk(
             [FeedRecord(.string, of: key, in: Slot(key: key), at: version, value: Array("\(number)".utf8))],
             endingAt: FeedProgress([.init(at: position)]),
-            point: .init(cut: UInt64(number), time: second(number), latestWrite: second(number), isConsistent: isConsistent))
+            point: .init(cut: UInt64(number), time: second(number), latestWrite: written, isConsistent: isConsistent))
+        chunk.spans = [FeedSpan(in: position.log, at: written, bytes: chunk.records.count)]
+        return chunk
     }
 
     /// With an empty snapshot at cut 2.
@@ -78,14 +81,21 @@ final class ArchiveTests: XCTestCase {
         try archive().checkAllFiles()
     }
 
-    func test_time_beforeTheSnapshotOrOverASecondAfterItsPoint_isRefused() throws {
+    func test_time_isRefusedOutsideTheWindow_andRestoredFarFromAnyPoint() throws {
         let writer = try startWriter()
         try write(2...3, by: writer)
         try write(4...6, by: writer, isConsistent: false)
         try write(7...7, by: writer)
         XCTAssertEqual(try value(in: archive(), at: second(4)), "3")
         assertRefuses(second(1), saying: "1970-01-01T00:00:02.000Z to 1970-01-01T00:00:07.000Z")
-        assertRefuses(second(5), saying: "1970-01-01T00:00:03.000Z or 1970-01-01T00:00:07.000Z")
+        for (milliseconds, wanted): (UInt64, String) in [(4_001, "3"), (5_000, "4"), (6_000, "5"), (6_600, "6"), (7_000, "7")] {
+            XCTAssertEqual(try value(in: archive(), at: Timestamp(milliseconds: milliseconds)), wanted)
+        }
+    }
+
+    func test_write_ofTheWantedMillisecond_isLeftOut_sinceItMayHaveBeenSentLater() throws {
+        try write(2...4, by: startWriter())
+        XCTAssertEqual(try value(in: archive(), at: Timestamp(milliseconds: 3_999)), "3")
     }
 
     func test_writer_goesOnWhereTheFilesEnd_andSegmentsOfTwoWritersAreRefused() throws {

@@ -14,7 +14,7 @@ import urllib.request
 import redis
 
 import settings
-from followers import Bank, Follower, change_every_type, connect, content, fill_with_every_type, seconds_of, stamp, torc
+from followers import Bank, Follower, change_every_type, connect, content, fill_with_every_type, seconds_of, servers, stamp, torc
 from processes import HOST, Ring, folder, until
 from seaweed import ACCESS_KEY, SECRET_KEY, FaultyProxy, Seaweed
 
@@ -82,17 +82,96 @@ class Restores(Base):
         self.assertEqual(len(self.windows()), 1, self.follower.text)
         target = self.make_ring(1)
         client = self.enterContext(connect(target.nodes[0]))
-        draw, refused = random.Random(settings.seed), []
+        draw = random.Random(settings.seed)
         for _ in range(20):
             second = draw.randint(int(began) + 2, int(ended))
-            text = torc(target, "restore", self.archive, "-at", stamp(second), "-flush", code=None)
-            # A failover on an overloaded machine may leave a second without a point, which must be said.
-            if "in a failover" in text:
-                refused.append(second)
-                continue
-            self.assertIn("restored", text)
+            torc(target, "restore", self.archive, "-at", stamp(second), "-flush")
             bank.check(self, client, second - 1, second)
-        self.assertLessEqual(len(set(refused)), 3, refused)
+
+    def check_moments(self, bank, start, end, count):
+        """Restores so many moments, evenly spread."""
+        target = self.make_ring(1)
+        client = self.enterContext(connect(target.nodes[0]))
+        for number in range(count):
+            moment = round(start + (end - start) * number / (count - 1), 3)
+            torc(target, "restore", self.archive, "-at", stamp(moment), "-flush")
+            bank.check(self, client, moment - 1, moment)
+
+    def test_every_second_of_a_long_failover_in_several_shards(self):
+        self.ring = self.make_ring(5, "-failover-after", "3s")
+        until(lambda: self.ring.nodes[0].status()["ring"]["shards"] > 1, 60, "the ring splits")
+        self.ring.await_settled()
+        self.start()
+        bank = Bank(self.ring)
+        self.addCleanup(bank.stop)
+        began = self.pass_time(1)
+        leader = self.ring.leader("account:1")
+        os.kill(leader.pid, signal.SIGSTOP)
+        ended = self.pass_time(4)
+        os.kill(leader.pid, signal.SIGCONT)
+        bank.stop()
+        self.check_moments(bank, began, ended, 8)
+
+    def test_every_second_of_a_very_large_script(self):
+        self.start()
+        bank = Bank(self.ring)
+        self.addCleanup(bank.stop)
+        began = self.pass_time()
+        count = 400_000
+        self.enterContext(connect(self.ring.nodes[0], db=1)).eval("for i = 1, ARGV[1] do redis.call('set', i, i) end", 0, count)
+        ended = self.pass_time()
+        bank.stop()
+        target = self.make_ring(1)
+        client, sizes = self.enterContext(connect(target.nodes[0])), set()
+        for moment in (round(began + (ended - began) * number / 5, 3) for number in range(6)):
+            keys = int(re.search(r"intact: (\d+)", torc(target, "verify", self.archive, "-at", stamp(moment)).replace(",", ""))[1])
+            torc(target, "-database", 0, "restore", self.archive, "-at", stamp(moment), "-flush")
+            bank.check(self, client, moment - 1, moment)
+            sizes.add(keys - client.dbsize())
+        self.assertEqual(sizes, {0, count})
+
+    def restart_ring(self, number):
+        for node in self.ring.nodes:
+            os.kill(node.pid, number)
+        for node in self.ring.nodes:
+            node.process.wait(60)
+        for node in self.ring.nodes:
+            node.start()
+        for node in self.ring.nodes:
+            node.await_ready()
+
+    def check_restarts(self):
+        self.start()
+        standby = Follower(copy := self.make_ring(1), "standby", servers(self.ring))
+        self.addCleanup(standby.end)
+        standby.await_text("caught up")
+        self.restart_ring(signal.SIGTERM)
+        bank = Bank(self.ring)
+        self.addCleanup(bank.stop)
+        began = self.pass_time()
+        for number in signal.SIGTERM, signal.SIGKILL:
+            self.restart_ring(number)
+            bank.await_transfers(100)
+        # As when a machine with both on it shuts down.
+        self.follower.stop()
+        bank.await_transfers(100)
+        self.restart_ring(signal.SIGTERM)
+        bank.await_transfers(100)
+        self.follower.start()
+        bank.stop()
+        ended = self.pass_time()
+        self.follower.stop()
+        until(lambda: content(copy.nodes[0]) == content(self.ring.nodes[0]), 60, "the standby has all changes")
+        self.assertNotIn("new snapshot", self.follower.text + standby.text)
+        self.assertEqual(len(self.windows()), 1)
+        self.check_moments(bank, began, ended, 6)
+
+    def test_restarts_of_the_whole_ring_leave_no_gap(self):
+        self.check_restarts()
+
+    def test_restarts_of_a_lone_node_leave_no_gap(self):
+        self.ring = self.make_ring(1)
+        self.check_restarts()
 
     def test_history_lists_the_flushes_of_scripts_that_took_effect(self):
         client = self.enterContext(connect(self.ring.nodes[1], db=3))
@@ -155,6 +234,8 @@ class Restores(Base):
         self.follower.stop()
         self.assertIn("another ring", torc(self.make_ring(1), "archive", self.archive, code=2))
         client.set("unseen", 1)
+        cache.set("more than the logs keep", random.Random(1).randbytes(5 << 20))
+        cache.set("last", 1)
         missed = time.time() + 0.5
         for node in self.ring.nodes:
             node.end()

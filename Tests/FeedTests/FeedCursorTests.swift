@@ -98,6 +98,105 @@ final class FeedCursorTests: XCTestCase {
         }
     }
 
+    // MARK: States between points
+
+    private func encoded(_ value: some WireFormat) -> [UInt8] {
+        var writer = ByteWriter()
+        writer.write(value)
+        return writer.bytes
+    }
+
+    private func set(_ key: String) -> LogEntry.KeyedChange { put(Array(key.utf8), [1]) }
+    private func put(_ name: [UInt8], _ value: [UInt8]) -> LogEntry.KeyedChange {
+        .init(key: name, change: .set(value: value, expiry: nil))
+    }
+
+    private func vote(in index: Int, isPrepared: Bool) -> LogEntry.KeyedChange {
+        let id = Vote.ID(of: RequestID(origin: 7, number: 1), in: slot(index))
+        return put(id.name, encoded(Vote(among: [slot(0), slot(1)], isPrepared ? Vote.Intent() : nil)))
+    }
+
+    /// Log n has slot n. Returns the keys of the state at each of the times.
+    private func states(at times: [UInt64], of logs: [(time: UInt64, changes: [LogEntry.KeyedChange])]...) throws -> [String] {
+        var cursor = FeedCursor(at: FeedProgress(logs.indices.map { .init(at: position($0, 0), mark: 5) }))
+        for (index, log) in logs.enumerated() {
+            let entries: [LogEntry] = log.enumerated().map { number, item in
+                let version = version(UInt64(number + 1))
+                return LogEntry(
+                    version: version, request: RequestID(own: version), timestamp: Timestamp(milliseconds: item.time), key: [],
+                    change: .several(item.changes.map { .init(key: $0.key, change: $0.change, slot: slot(index)) }))
+            }
+            cursor.take(.entries(entries + [mark(CutMark(number: 10), version(99), in: index)]), after: position(index, 0))
+        }
+        var reader = ByteReader(encoded(try XCTUnwrap(cursor.next())))
+        let chunk: FeedChunk = try reader.read()
+        return try times.map { time in
+            var cut = TimeCut(before: Timestamp(milliseconds: time), in: chunk.spans)
+            return try keys(cut.applied(to: chunk)).sorted().joined()
+        }
+    }
+
+    func test_timeCut_hasATransactionFromItsLastVoteOn_thoughAFailoverDelaysACommit() throws {
+        let found = try states(
+            at: [200, 300, 1_000, 4_000],
+            of: [(100, [vote(in: 0, isPrepared: true)]), (250, [set("X"), vote(in: 0, isPrepared: false)]), (900, [set("a")])],
+            [(200, [vote(in: 1, isPrepared: true)]), (3_000, [set("b")]), (3_100, [set("Y"), vote(in: 1, isPrepared: false)])])
+        XCTAssertEqual(found, ["", "XY", "XYa", "XYab"])
+    }
+
+    func test_timeCut_endsALogBeforeATransactionThatAFasterClockLeavesOut() throws {
+        let found = try states(
+            at: [400, 600],
+            of: [
+                (100, [set("a")]), (100, [vote(in: 0, isPrepared: true)]), (200, [set("X"), vote(in: 0, isPrepared: false)]),
+                (200, [set("b")]),
+            ], [(500, [vote(in: 1, isPrepared: true)]), (500, [set("Y"), vote(in: 1, isPrepared: false)])])
+        XCTAssertEqual(found, ["a", "XYab"])
+    }
+
+    func test_timeCut_hasATwoPhaseCommitFromItsDecisionOn() throws {
+        let (home, other) = (SlotLock.ID(slot: slot(0), version: version(70)), SlotLock.ID(slot: slot(1), version: version(80)))
+        var lock = SlotLock(other, home: home, for: nil)
+        lock.intent = .changes([])
+        let found = try states(
+            at: [200, 400], of: [(300, [set("X"), put(home.nameOfDecision, encoded(other))])],
+            [
+                (100, [put(other.nameOfIntent, encoded(lock))]),
+                (3_000, [set("Y"), .init(key: other.nameOfIntent, change: .delete)]),
+            ])
+        XCTAssertEqual(found, ["", "XY"])
+    }
+
+    func test_timeCut_hasAllPiecesOfALongCommandOrNone_andTheWritesBetweenThemByTheirTimes() throws {
+        let (id, name) = (SlotLock.ID(slot: slot(0), version: version(2)), SlotLock.name(in: slot(0)))
+        var lock = SlotLock(id, home: id, for: nil)
+        let open = put(name, encoded(lock))
+        lock.state = .committed
+        let committed = put(name, encoded(lock))
+        let found = try states(
+            at: [200, 1_500, 2_500],
+            of: [
+                (100, [set("a")]), (200, [open]), (500, [committed]), (1_000, [set("X"), committed]), (2_000, [set("b")]),
+                (3_000, [set("c")]), (4_000, [set("Y"), .init(key: name, change: .delete)]),
+            ])
+        XCTAssertEqual(found, ["a", "XYa", "XYab"])
+    }
+
+    func test_timeCut_hasNothingAfterASplitIfItLacksSomethingBefore() throws {
+        var cursor = cursor((position(0, 0), 5))
+        let heir = position(0, 1, shape: 2)
+        cursor.take(.entries([write("a", version(1), in: 0, at: 500)]), after: position(0, 0))
+        XCTAssertNil(cursor.next())
+        cursor.take(.junction(.init(ends: [position(0, 1)], starts: [heir])), after: position(0, 1))
+        let later = [write("b", version(1, epoch: 2), in: 0, at: 100), mark(CutMark(number: 10), version(2, epoch: 2), in: 0)]
+        cursor.take(.entries(later), after: heir)
+        let chunk = try XCTUnwrap(cursor.next())
+        for (time, wanted): (UInt64, [String]) in [(300, []), (600, ["a", "b"])] {
+            var cut = TimeCut(before: Timestamp(milliseconds: time), in: chunk.spans)
+            XCTAssertEqual(try keys(cut.applied(to: chunk)), wanted)
+        }
+    }
+
     func test_start_needsAHolderOfEachLogOfTheFirstTable() {
         let absent = FeedPosition(in: position(1, 0).log, at: FeedReply.notHeld)
         XCTAssertNil(FeedProgress(tables: [[position(0, 3), absent], [position(1, 9, shape: 2)]]))

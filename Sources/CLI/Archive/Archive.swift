@@ -4,8 +4,15 @@ import TorcProtocol
 
 /// Reads an archive, which `torc archive` may be writing meanwhile.
 final class Archive {
-    /// A restore has every write that was acknowledged so long before its time.
-    private static let slackMilliseconds: UInt64 = 1_000
+    /// A state consists of the chunks up to `point`, and of what `cut` keeps of those from there to `end`.
+    private struct Selection {
+        let point: FeedChunk.Point
+        var rest: (cut: TimeCut, end: FeedChunk.Point)?
+        let time: Timestamp
+    }
+
+    /// A `TimeCut` lies in the middle of the second that a restore may lack, which leaves room for the leaders' clocks to differ.
+    private static let cutLeadMilliseconds: UInt64 = 500
     private static let windowsShownMax: Int = 10
 
     let folder: String
@@ -33,32 +40,44 @@ final class Archive {
         guard let time, let (snapshot, segments, candidates) = catalog.plan(for: time) else {
             throw .refused("\(folder) does not have that time; it can restore \(availableTimes)")
         }
-        let point: FeedChunk.Point = try point(for: time, in: candidates)
+        let searched: [SegmentName] = Array(segments.drop { $0 != candidates.first })
+        let selection: Selection = try select(time, isInclusive: wanted == .latest, in: searched)
         let base: BackupChain = try BackupChain([BackupStore.path(of: SegmentName.ofSnapshot(snapshot), in: folder)], in: store)
-        let replay: ArchiveReplay = try ArchiveReplay(
-            over: base, named: folder, asOf: min(max(point.time, point.latestWrite), time))
-        var isDone: Bool = false
-        try forEachChunk(of: segments, ring: base.head.ring) { chunk throws(CLIError) in
-            if !isDone { try replay.add(chunk) }
-            isDone = isDone || chunk.point == point
-        }
+        let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder, asOf: selection.time)
+        try forEachChunk(of: segments, ring: base.head.ring, in: selection, replay.add)
         return replay
     }
 
-    /// The last consistent point without a write after `time`.
-    private func point(for time: Timestamp, in segments: [SegmentName]) throws(CLIError) -> FeedChunk.Point {
-        var points: [FeedChunk.Point] = []
-        try forEachChunk(of: segments, ring: nil) { if let point = $0.point, point.isConsistent { points.append(point) } }
-        let found: FeedChunk.Point? = points.last { $0.latestWrite <= time }
-        if let found, max(found.time, found.latestWrite).milliseconds + Self.slackMilliseconds >= time.milliseconds {
-            return found
+    /// Takes the last consistent point without a write after `time`. If that is too old, it adds a part of what follows.
+    /// - Parameter isInclusive: whether to take the writes of that very millisecond, which may have been sent just after `time`.
+    private func select(_ time: Timestamp, isInclusive: Bool, in segments: [SegmentName]) throws(CLIError) -> Selection {
+        var (point, spans, end): (FeedChunk.Point?, [FeedSpan], FeedChunk.Point?) = (nil, [], nil)
+        try forEachChunk(of: segments, ring: nil) { chunk in
+            if end == nil { spans += chunk.spans }
+            guard let next = chunk.point, next.isConsistent else { return }
+            if next.latestWrite < time || next.latestWrite == time && (isInclusive || point == nil) {
+                (point, spans, end) = (next, [], nil)
+            } else if end == nil, next.isRecent(at: time) {
+                end = next
+            }
         }
-        let nearest: [String] = [found, points.first { $0.latestWrite > time }].compactMap {
-            $0.map { max($0.time, $0.latestWrite).rfc3339 }
+        if let point, point.isRecent(at: time) {
+            return Selection(point: point, time: min(max(point.time, point.latestWrite), time))
         }
-        throw .refused(
-            "at that time the ring was in a failover or a long transaction; \(folder) can restore \(nearest.joined(separator: " or "))"
-        )
+        guard let point, let end else { throw .refused("\(folder) is damaged: its files lack the times that their names give") }
+        let moment: Timestamp = Timestamp(milliseconds: time.milliseconds.less(Self.cutLeadMilliseconds))
+        return Selection(point: point, rest: (TimeCut(before: moment, in: spans), end), time: min(moment, end.time))
+    }
+
+    private func forEachChunk(
+        of names: [SegmentName], ring: String, in selection: Selection, _ body: (FeedChunk) throws(CLIError) -> Void
+    ) throws(CLIError) {
+        var (isPastPoint, cut): (Bool, TimeCut?) = (false, selection.rest?.cut)
+        try forEachChunk(of: names, ring: ring) { chunk throws(CLIError) in
+            if let kept = isPastPoint ? cut?.applied(to: chunk) : chunk { try body(kept) }
+            isPastPoint = isPastPoint || chunk.point == selection.point
+            if chunk.point == selection.rest?.end { cut = nil }
+        }
     }
 
     func checkAllFiles() throws(CLIError) {

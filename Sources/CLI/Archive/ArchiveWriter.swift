@@ -55,10 +55,12 @@ final class ArchiveWriter {
             (open.name.snapshot, awaited) = (number, nil)
         }
         open.chunks.append(chunk)
-        openBytes += chunk.records.count + 32 * chunk.progress.logs.count
+        openBytes += chunk.size
         guard let point = chunk.point else { return }
         reachedCut = point.cut
-        if point.isConsistent { open.name.include(max(point.time, point.latestWrite)) }
+        if case let time = max(point.time, point.latestWrite), point.isConsistent, point.isRecent(at: time) {
+            open.name.include(time)
+        }
     }
 
     /// The file is stored, and was begun after the latest chunk that `isStart`.

@@ -16,8 +16,25 @@ final class FollowerTests: XCTestCase {
             let follower = try XCTUnwrap(world.follower)
             XCTAssertEqual(follower.gapCount, 0, "seed \(seed)")
             XCTAssertGreaterThan(follower.pointCount, 20, "seed \(seed)")
+            XCTAssertGreaterThan(follower.timeCutCount, 20, "seed \(seed)")
             junctions += follower.junctionCount
         }
         XCTAssertGreaterThan(junctions, 0)
+    }
+
+    func test_follower_outlastsPowerCutsOfTheWholeRing_withoutAGap() throws {
+        for (seed, nodes): (UInt64, Int) in [(1, 1), (2, 3), (3, 3), (4, 5)] {
+            var request = PlanRequest(seed: seed)
+            (request.faults, request.nodes, request.span) = ([.across, .shard, .feed], nodes, .seconds(15))
+            var plan = Plan.made(by: request)
+            plan.steps = [3, 9].flatMap {
+                [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)]
+            }
+            let world = World(plan)
+            XCTAssertNil(world.run(), "seed \(seed)")
+            let follower = try XCTUnwrap(world.follower)
+            XCTAssertEqual(follower.gapCount, 0, "seed \(seed)")
+            XCTAssertGreaterThan(follower.pointCount, 30, "seed \(seed)")
+        }
     }
 }

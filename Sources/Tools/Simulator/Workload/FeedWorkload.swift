@@ -17,7 +17,11 @@ final class FeedWorkload: SideWorkload {
     private var losses: [FeedPosition: Int] = [:]
     private var content: BackupWorkload.Content = [:]
     private var versions: [Slot: Version] = [:]
+    /// The content at the last consistent point, and the chunks since.
+    private var interval: (start: BackupWorkload.Content, chunks: [FeedChunk])?
     private(set) var pointCount: Int = 0
+    /// The states between two points that have been checked, and differ from the first.
+    private(set) var timeCutCount: Int = 0
     private(set) var junctionCount: Int = 0
     private(set) var gapCount: Int = 0
 
@@ -39,7 +43,7 @@ final class FeedWorkload: SideWorkload {
         if tables.isEmpty { for slot in world.slots { shards[slot] = node.replicator.shard(of: slot) } }
         tables.append(node.service.feed.reply(to: []).shards)
         guard let progress = FeedProgress(tables: tables) else { return }
-        (cursor, tables, losses) = (FeedCursor(at: progress), [], [:])
+        (cursor, tables, losses, interval) = (FeedCursor(at: progress), [], [:], nil)
         for slot in world.slots {
             let version: Version = progress.logs.first { $0.position.log.shard == shards[slot] }?.position.version ?? .zero
             (versions[slot], content[slot]) = (version, records(of: slot, at: version))
@@ -73,17 +77,23 @@ final class FeedWorkload: SideWorkload {
         one?.version == other?.version && one?.value == other?.value && one?.expiry == other?.expiry
     }
 
+    /// - Returns: false unless the model has the same record before the change, and after it.
+    private func apply(_ record: FeedRecord, to content: inout BackupWorkload.Content) -> Bool {
+        let (model, old): (SlotModel?, Entry?) = (world.checks.model(of: record.slot), content[record.slot]?[record.name])
+        let new: Entry? = try? record.applied(to: old)
+        content[record.slot, default: [:]][record.name] = new
+        return Self.areEqual(old, model?.entry(of: record.name, at: Version(rawValue: record.version.rawValue - 1)))
+            && Self.areEqual(new, model?.entry(of: record.name, at: record.version))
+    }
+
     private func check(_ chunk: FeedChunk) {
         for record in (try? chunk.decodedRecords()) ?? [] where record.kind != .flush {
-            let (slot, old): (Slot, Entry?) = (record.slot, content[record.slot]?[record.name])
-            let model: SlotModel? = world.checks.model(of: slot)
-            let new: Entry? = try? record.applied(to: old)
-            guard record.version >= versions[slot] ?? .zero,
-                Self.areEqual(old, model?.entry(of: record.name, at: Version(rawValue: record.version.rawValue - 1))),
-                Self.areEqual(new, model?.entry(of: record.name, at: record.version))
-            else { return world.fail(.feed, "the change \(record.version) of slot \(slot) does not follow what came before") }
-            (content[slot, default: [:]][record.name], versions[slot]) = (new, record.version)
+            guard record.version >= versions[record.slot] ?? .zero, apply(record, to: &content) else {
+                return world.fail(.feed, "the change \(record.version) of slot \(record.slot) does not follow what came before")
+            }
+            versions[record.slot] = record.version
         }
+        interval?.chunks.append(chunk)
         guard let point = chunk.point, point.isConsistent else { return }
         pointCount += 1
         for slot in world.slots {
@@ -96,6 +106,23 @@ final class FeedWorkload: SideWorkload {
         }
         if let problem = world.crossSlot?.problem(ofBackup: content, since: .zero) {
             world.fail(.feed, "the point at cut \(point.cut) \(problem)")
+        }
+        if let (start, chunks) = exchange(&interval, with: (content, [])) { checkTimeCuts(of: chunks, from: start) }
+    }
+
+    /// Checks the state of each moment between two consistent points.
+    private func checkTimeCuts(of chunks: [FeedChunk], from start: BackupWorkload.Content) {
+        let spans: [FeedSpan] = chunks.flatMap(\.spans)
+        for time in Set(spans.map(\.time)).sorted().dropFirst() {
+            var (cut, state): (TimeCut, BackupWorkload.Content) = (TimeCut(before: time, in: spans), start)
+            let records: [FeedRecord] = chunks.flatMap { (try? cut.applied(to: $0).decodedRecords()) ?? [] }
+            if !records.isEmpty { timeCutCount += 1 }
+            for record in records where record.kind != .flush && !apply(record, to: &state) {
+                return world.fail(.feed, "the state at \(time) lacks a change before \(record.version) of slot \(record.slot)")
+            }
+            if let problem = world.crossSlot?.problem(ofBackup: state, since: .zero) {
+                return world.fail(.feed, "the state at \(time) \(problem)")
+            }
         }
     }
 }
