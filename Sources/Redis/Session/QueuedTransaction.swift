@@ -19,6 +19,7 @@ package struct QueuedTransaction: Equatable, Sendable {
     }
 
     var items: [Item] = []
+    var replacesDatabases: Bool = false
     /// What a WAIT replies: the number of members that have the connection's last write. Nil until it has been found out.
     package var holders: Int64?
 
@@ -26,6 +27,11 @@ package struct QueuedTransaction: Equatable, Sendable {
         holders == nil && items.contains { if case .session(.wait) = $0.info.kind { true } else { false } }
     }
     package var publishes: Bool { items.contains(where: \.info.publishes) }
+
+    /// Its FLUSHDB, FLUSHALL and SWAPDB commands, each with the database that is selected by then.
+    package var flushes: [(command: RESPCommand, database: Database)] {
+        replacesDatabases ? items.filter(\.info.replacesDatabases).map { ($0.command, $0.database) } : []
+    }
 
     /// The commands that the node itself serves, such as INFO and PUBLISH.
     package var nodeCommands: [RESPCommand] {

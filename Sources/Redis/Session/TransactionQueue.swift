@@ -54,6 +54,7 @@ package struct TransactionQueue: Equatable {
 
     private mutating func append(_ item: QueuedTransaction.Item) {
         if count == 0 { transaction.items.reserveCapacity(8) }
+        if item.info.replacesDatabases { transaction.replacesDatabases = true }
         transaction.items.append(item)
     }
 }
