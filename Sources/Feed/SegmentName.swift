@@ -37,6 +37,9 @@ package struct SegmentName: Hashable, Sendable, CustomStringConvertible {
         return ([Self.prefix] + numbers + times).joined(separator: "-")
     }
 
+    /// What the names of all segments with the same first number begin with.
+    package var start: String { "\(Self.prefix)-\(Self.padded(numbers.lowerBound, to: 10))-" }
+
     package mutating func include(_ time: Timestamp) {
         times = min(times?.lowerBound ?? time, time)...max(times?.upperBound ?? time, time)
     }

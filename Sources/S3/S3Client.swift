@@ -27,10 +27,11 @@ package final class S3Client {
     }
 
     /// The objects directly in a folder, with their names relative to it.
-    package func list(_ folder: S3Location) throws(S3Error) -> [(name: String, size: UInt64)] {
+    /// - Parameter start: of the names.
+    package func list(_ folder: S3Location, startingWith start: String = "") throws(S3Error) -> [(name: String, size: UInt64)] {
         let prefix: String = folder.asFolder.key
         var request: S3Request = S3Request("GET", bucket: folder.bucket)
-        request.query = ["list-type": "2", "prefix": prefix, "delimiter": "/", "encoding-type": "url"]
+        request.query = ["list-type": "2", "prefix": prefix + start, "delimiter": "/", "encoding-type": "url"]
         var objects: [(name: String, size: UInt64)] = []
         while true {
             let page: XMLTree = try ask(request, for: "ListBucketResult")

@@ -112,6 +112,19 @@ final class ArchiveTests: XCTestCase {
         assertRefuses(second(6), saying: "two programs")
     }
 
+    func test_writerWithoutALock_thatFindsItsNumberTaken_leavesNoFile() throws {
+        let writer = try startWriter()
+        try write(2...3, by: writer)
+        let rivals = try (0..<2).map { _ in try ArchiveWriter(archive(), ring: "r", skipping: [], isLocked: false) }
+        try write(4...4, by: rivals[0])
+        XCTAssertThrowsError(try write(5...5, by: rivals[1]))
+        try write(5...5, by: ArchiveWriter(archive(), ring: "r", skipping: []))
+        let before = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
+        XCTAssertThrowsError(try write(6...6, by: rivals[0]))
+        XCTAssertEqual(rivals.map(\.hasRival), [true, true])
+        XCTAssertEqual(try FileManager.default.contentsOfDirectory(atPath: folder).sorted(), before)
+    }
+
     func test_restoreTime_takesRFC3339WithAZone() {
         let cases: [String: UInt64?] = [
             "1970-01-01T00:00:02Z": 2_000, "1970-01-01 01:00:02.5+01:00": 2_500, "1969-12-31t23:30:00.123456-00:30": 123,

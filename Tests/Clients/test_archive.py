@@ -307,6 +307,7 @@ class Objects(Base):
         self.start("-key-file", key)
         bank = Bank(self.ring)
         self.addCleanup(bank.stop)
+        self.assertIn("another torc ARCHIVE", torc(self.ring, "archive", self.archive, "-key-file", key, code=2))
         bank.await_transfers(100)
         outage["refusals"] = 0
         until(lambda: outage["refusals"] >= 2, 30, "the store refuses")

@@ -32,7 +32,9 @@ final class ArchiveCommand {
         filter = FeedFilter(skipping: Set(options.skipped.map { UInt8($0) }))
         lock = S3Location.isLocation(options.folder) ? nil : try Self.claim(options.folder)
         let archive: Archive = try Archive(options.folder, in: BackupStore(keyFile: options.backup.keyFile))
-        writer = try ArchiveWriter(archive, ring: place.id, skipping: filter.skipped)
+        writer = try ArchiveWriter(archive, ring: place.id, skipping: filter.skipped, isLocked: lock != nil)
+        // A running archive stores its next segment first, so it is this one that gives up.
+        if lock == nil, !archive.catalog.isEmpty { flushAt += Self.segmentSpan + .seconds(1) }
         let first: Timestamp? = archive.catalog.segments.first { $0.snapshot == writer.snapshot && $0.times != nil }?.times?
             .lowerBound
         guard writer.snapshot != nil, let first else { return }
@@ -64,6 +66,7 @@ final class ArchiveCommand {
                 let chunk: FeedChunk? = try tap.next(within: .milliseconds(100))
                 if let chunk { try add(chunk) }
                 if writer.isFull || writer.hasChunks && .now >= flushAt { try flush() }
+                guard writer.ownsFolder else { continue }
                 try superviseSnapshots()
                 if chunk == nil || !writer.hasChunks { tidy() }
             }
@@ -107,7 +110,7 @@ final class ArchiveCommand {
                 if hasWarned { printer.error("\(options.folder) takes files again") }
                 return
             } catch {
-                guard !Interruption.isRequested, !writer.catalog.isEmpty else { throw error }
+                guard !Interruption.isRequested, !writer.catalog.isEmpty, !writer.hasRival else { throw error }
                 if !exchange(&hasWarned, with: true) { printer.error("\(error.message); trying again until it works") }
                 sleep(1)
             }

@@ -6,6 +6,7 @@ import TorcModel
 /// Invariants:
 /// - A segment names a snapshot only if it has no gap since that began, and all its points lie at or after the snapshot's cut.
 /// - A call that throws has changed nothing in memory, and can be repeated.
+/// - In a store without a lock, at most one of two writers keeps a segment of the same number: each lists it after writing it.
 final class ArchiveWriter {
     private static let segmentBytes: Int = 16 << 20
     /// Small segments are joined up to these limits, so that a week is thousands of files instead of hundreds of thousands.
@@ -14,6 +15,11 @@ final class ArchiveWriter {
 
     private let folder: String
     private let store: BackupStore
+    private let isLocked: Bool
+    /// True once this writer has stored a segment, or from the start if the folder is locked. Until then it may be the second one.
+    private(set) var ownsFolder: Bool
+    /// True if another writer has taken a segment's number. This one cannot go on then.
+    private(set) var hasRival: Bool = false
     private(set) var catalog: ArchiveCatalog
     private var open: Segment
     private var openBytes: Int = 0
@@ -23,7 +29,8 @@ final class ArchiveWriter {
     private var awaited: (number: Int, cut: UInt64)?
     private var reachedCut: UInt64 = 0
 
-    init(_ archive: Archive, ring: String, skipping skipped: Set<UInt8>) throws(CLIError) {
+    init(_ archive: Archive, ring: String, skipping skipped: Set<UInt8>, isLocked: Bool = true) throws(CLIError) {
+        (self.isLocked, ownsFolder) = (isLocked, isLocked)
         (folder, store, catalog) = (archive.folder, archive.store, archive.catalog)
         let name: SegmentName = SegmentName(numbers: catalog.nextNumber...catalog.nextNumber, snapshot: nil, times: nil)
         open = Segment(name: name, ring: ring, skipped: skipped, start: FeedProgress([]))
@@ -95,6 +102,7 @@ final class ArchiveWriter {
     }
 
     private func put(_ segment: Segment) throws(CLIError) {
+        if !ownsFolder { try checkForRival(of: segment.name) }
         let file: any ByteSink = try store.create(BackupStore.path(of: segment.name.description, in: folder))
         do throws(CLIError) {
             try segment.write(to: file)
@@ -103,7 +111,18 @@ final class ArchiveWriter {
             file.discard()
             throw error
         }
+        if !isLocked, segment.name.numbers.count == 1 { try checkForRival(of: segment.name) }
+        ownsFolder = true
         catalog.add(segment.name)
+    }
+
+    /// Takes its own file back if there is one.
+    private func checkForRival(of name: SegmentName) throws(CLIError) {
+        let found: [BackupStore.Item] = try store.list(folder, startingWith: name.start)
+        guard found.contains(where: { $0.name != name.description && SegmentName($0.name) != nil }) else { return }
+        for own in found where own.name == name.description { try store.remove(own.path) }
+        hasRival = true
+        throw .refused("another torc ARCHIVE is writing to \(folder)")
     }
 
     func retain(from time: Timestamp) { catalog.retain(from: time) }

@@ -78,11 +78,11 @@ final class BackupStore {
     static func path(of name: String, in folder: String) -> String { folder + (folder.hasSuffix("/") ? "" : "/") + name }
 
     /// The regular files, in the order of their names.
-    func list(_ folder: String) throws(CLIError) -> [Item] {
+    func list(_ folder: String, startingWith start: String = "") throws(CLIError) -> [Item] {
         let files: [(name: String, size: UInt64)] =
             S3Location.isLocation(folder)
-            ? try withS3(folder, "list") { client, location throws(S3Error) in try client.list(location) }
-            : try Self.files(in: folder)
+            ? try withS3(folder, "list") { client, location throws(S3Error) in try client.list(location, startingWith: start) }
+            : try Self.files(in: folder).filter { $0.name.hasPrefix(start) }
         return files.map { ($0.name, Self.path(of: $0.name, in: folder), $0.size) }.sorted { $0.name < $1.name }
     }
 
