@@ -61,7 +61,7 @@ package struct MirrorBatch {
         if !closed[closed.count - 1].flushed.contains(database) { closed[closed.count - 1].flushed.append(database) }
     }
 
-    /// The changes of a slot stay together, so that readers seldom see a part of them.
+    /// The changes of a shard stay together, so that it needs few log entries.
     private mutating func closeChanges() {
         guard !changes.isEmpty else { return }
         var step: MirrorWrite = MirrorWrite(.changes, mask: mask)

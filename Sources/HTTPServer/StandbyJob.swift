@@ -5,9 +5,13 @@ import TorcProtocol
 
 /// Serves one request of a standby's follower.
 ///
-/// Invariant: changes go to their leaders only if their serial was the stored one after their shards' epochs were noted. So a request
-/// that a paused node takes up late cannot undo a later one (`Mirror`).
+/// Invariants:
+/// - Changes go to their leaders only if their serial was the stored one after their shards' epochs were noted. So a request that a
+///   paused node takes up late cannot undo a later one (`Mirror`).
+/// - A shard's readers are released only when all shards have committed all of the batch (`MirrorHold`).
 final class StandbyJob {
+    private typealias Writes = [(slot: Slot, write: MirrorWrite)]
+
     static let needsWideShards: String =
         "this ring has a log for each slot, which the change feed cannot follow: run torc RING sharding=auto, and wait for the merges"
 
@@ -19,20 +23,22 @@ final class StandbyJob {
     private static let writesInFlightMax: Int = 32
 
     private weak var conversation: HTTPConversation?
+    /// A request is finished even if the follower dies meanwhile, so that readers are released.
+    private let ring: (any RingView)?
 
-    init(for conversation: HTTPConversation) { self.conversation = conversation }
-
-    private var ring: (any RingView)? { conversation?.clients.ring }
+    init(for conversation: HTTPConversation) { (self.conversation, ring) = (conversation, conversation.clients.ring) }
 
     func run(_ request: HTTPStandbyRequest) {
         switch request {
         case .read(let note): read(note) { [self] in conversation?.finish(HTTPResponse(.ok, .bytes, $0?.value ?? [])) }
         case .store(let state, let batch): read(.standby) { [self] in store(state, batch, over: $0) }
         case .apply(let write):
-            guard let writes = divide(write) else { return fail(.unavailable("this node does not know all shards")) }
+            guard let (writes, releases) = rounds(of: write) else {
+                return fail(.unavailable("this node does not know all shards"))
+            }
             read(.standby) { [self] stored in
                 guard stored.flatMap({ StandbyState($0.value) })?.serial == write.serial else { return failAsOvertaken() }
-                send(writes)
+                send(writes) { [self] in send(releases, then: succeed) }
             }
         }
     }
@@ -71,9 +77,28 @@ final class StandbyJob {
         }
     }
 
+    /// The writes of a request, and those that release the readers afterwards. A batch that is one log entry holds no reader.
     /// - Returns: nil if some slot is in no wide shard that this node knows.
-    private func divide(_ whole: MirrorWrite) -> [(slot: Slot, write: MirrorWrite)]? {
-        var writes: [(slot: Slot, write: MirrorWrite)] = []
+    private func rounds(of request: MirrorWrite) -> (writes: Writes, releases: Writes)? {
+        guard var writes = divide(request) else { return nil }
+        if request.part == .whole, writes.count <= 1 { return (writes, []) }
+        for index in writes.indices { writes[index].write.part = .leading }
+        guard request.part != .leading else { return (writes, []) }
+        var epochs: [Slot: Epoch] = Dictionary(writes.map { ($0.slot, $0.write.epoch) }) { first, _ in first }
+        for slot in request.part == .last ? Array(Slot.all) : [] {
+            guard let configuration = ring?.configuration(of: slot), let shard = configuration.shard else { return nil }
+            epochs[shard.firstSlot] = configuration.epoch
+        }
+        let releases: Writes = epochs.map { slot, epoch in
+            var release: MirrorWrite = MirrorWrite(.changes, mask: request.mask)
+            (release.serial, release.epoch, release.part) = (request.serial, epoch, .last)
+            return (slot, release)
+        }
+        return (writes, releases)
+    }
+
+    private func divide(_ whole: MirrorWrite) -> Writes? {
+        var writes: Writes = []
         var open: [ShardID: (index: Int, bytes: Int)] = [:]
         var known: (slot: Slot, shard: ShardID, epoch: Epoch)?
         func index(for slot: Slot, adding bytes: Int) -> Int? {
@@ -105,7 +130,8 @@ final class StandbyJob {
         return writes
     }
 
-    private func send(_ writes: [(slot: Slot, write: MirrorWrite)]) {
+    private func send(_ writes: Writes, then next: @escaping () -> Void) {
+        guard !writes.isEmpty else { return next() }
         var failure: Outcome?
         RequestWindow.run(size: Self.writesInFlightMax) { [self] index, done in
             guard failure == nil, index < writes.count else { return false }
@@ -116,7 +142,7 @@ final class StandbyJob {
             return true
         } finish: { [self] in
             switch failure {
-            case nil: succeed()
+            case nil: next()
             case .refused(.damaged): conversation?.fail(HTTPFault(.gone, "a patch does not fit the standby's record; copy again"))
             case .refused(.interrupted): fail(.unavailable("a shard has a new leader, or the ring is no standby"))
             case let outcome?: fail(outcome)

@@ -79,6 +79,7 @@ extension PartAccess {
     var reservations: Reservations { service.reservations }
     var participant: Participant { service.participant }
     var backupCuts: BackupCuts { service.backupCuts }
+    var mirrorHold: MirrorHold { service.mirror.hold }
     var collector: GarbageCollector { service.collector }
     var flushCollector: FlushCollector { service.flushCollector }
     var memory: MemoryLimits { service.memory }

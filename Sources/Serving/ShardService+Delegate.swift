@@ -53,6 +53,7 @@ extension ShardService: ReplicationDelegate {
         guard keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing) else {
             return false
         }
+        if !replica.needsSplit, mirror.hold.holds(replica) { return false }
         let hasVotes: Bool = votes.hasPrepared(in: replica) && !replicator.has(.reshapePastVotes)
         if lockTable.lockedSlots(of: replica).isEmpty, replica.tally.spaces.locks == 0, !hasVotes { return true }
         if longCommands.commands(in: replica).isEmpty { lockDrain.request(for: replica) }
@@ -61,6 +62,7 @@ extension ShardService: ReplicationDelegate {
 
     package func willReshape(_ replicas: [Replica], into firstSlots: [Slot]) {
         backupCuts.passMarks(of: replicas, to: firstSlots)
+        if replicas.count == 1 { mirror.hold.pass(from: replicas[0], to: firstSlots) }
     }
 
     package func onReshape(from old: [Replica], to new: [Replica]) {

@@ -40,7 +40,7 @@ package struct Tally: Equatable, Sendable {
         @inline(never)
         fileprivate mutating func count(_ sign: Int, in space: Space, valueBytes: Int, expires: Bool) {
             switch space {
-            case .scripts, .staged, .cutMark: break
+            case .scripts, .staged, .cutMark, .hold: break
             case .lock: locks &+= UInt16(truncatingIfNeeded: sign)
             case .decisions, .intents, .votes: decisions &+= UInt16(truncatingIfNeeded: sign)
             case .flush: flushMarkers &+= UInt8(truncatingIfNeeded: sign)

@@ -7,19 +7,23 @@ import TorcProtocol
 /// Invariants:
 /// - A batch is stored before any of it is applied, so whoever takes over can finish it without the source.
 /// - After a request with an unknown outcome the serial is raised, which keeps that request from taking effect later.
+/// - Only the request that reaches a consistent state releases the standby's readers.
 final class StandbyRing {
     private static let requestBytes: Int = 4 << 20
     private static let storedBytesMax: Int = Limits.valueBytesMax - (1 << 20)
     private static let troubleMax: Duration = .seconds(60)
 
     let place: RingPlace
+    let configuration: ConfigurationClient
     private let line: RingLine
     private let writer: UInt64 = .random(in: 1...UInt64.max)
+    /// False if no shard keeps its readers waiting.
+    private var mayHoldReaders: Bool = true
     /// As last read or written.
     private(set) var state: StandbyState?
 
     init(_ place: RingPlace) throws(CLIError) {
-        (self.place, line) = (place, place.connect())
+        (self.place, configuration, line) = (place, ConfigurationClient(place), place.connect())
         try reload()
     }
 
@@ -30,7 +34,7 @@ final class StandbyRing {
         return StandbyMode.allCases.first { assignments.contains(Self.setting($0).text) } ?? .no
     }
 
-    func set(_ mode: StandbyMode) throws(CLIError) { try ConfigurationClient(place).set([Self.setting(mode)]) }
+    func set(_ mode: StandbyMode) throws(CLIError) { try configuration.set([Self.setting(mode)]) }
 
     private static func setting(_ mode: StandbyMode) -> SavedSetting {
         SavedSetting(name: Parameter.Name.standby.text, value: mode.rawValue)
@@ -63,12 +67,15 @@ final class StandbyRing {
             return try update { $0.phase = .copying }
         }
         steps[Int(state.stepsDone)].kind = .repeatedChanges
-        _ = try finish(steps)
+        _ = try finish(steps, releasing: state.phase != .partial)
     }
 
     /// - Parameter next: the state once the steps are taken.
     /// - Returns: false if the standby's data does not fit them. The phase is `copying` then.
     func apply(_ steps: [MirrorWrite], reaching next: StandbyState) throws(CLIError) -> Bool {
+        let isConsistent: Bool = next.phase != .partial
+        // The release is a stored step too, so that whoever takes over repeats it.
+        let steps: [MirrorWrite] = steps.isEmpty && mayHoldReaders ? [MirrorWrite(.changes, mask: next.mask)] : steps
         var (announced, plain): (StandbyState, ByteWriter) = (next, ByteWriter())
         (announced.stepCount, announced.stepsDone) = (UInt32(steps.count), 0)
         plain.write(steps)
@@ -77,15 +84,15 @@ final class StandbyRing {
         try store(
             announced,
             batch: steps.isEmpty || !isStorable ? [] : BackupBlock(kind: .pieces, number: 0, plain: plain.bytes).bytes())
-        guard try finish(steps) else { return false }
+        guard try finish(steps, releasing: isConsistent) else { return false }
         if !isStorable { try update { ($0.phase, $0.stepCount, $0.stepsDone) = (next.phase, 0, 0) } }
         return true
     }
 
     /// The next state that is stored says that the last step is done.
-    private func finish(_ steps: [MirrorWrite]) throws(CLIError) -> Bool {
+    private func finish(_ steps: [MirrorWrite], releasing releases: Bool) throws(CLIError) -> Bool {
         for index in steps.indices.dropFirst(Int(state?.stepsDone ?? 0)) {
-            guard try send(steps[index]) else {
+            guard try send(steps[index], releasing: releases && index + 1 == steps.count) else {
                 try update { $0.phase = .copying }
                 return false
             }
@@ -101,27 +108,31 @@ final class StandbyRing {
     }
 
     /// Sends it in requests of moderate size.
+    /// - Parameter releases: true if readers may see the state after it.
     /// - Returns: false if a patch does not fit.
-    func send(_ whole: MirrorWrite) throws(CLIError) -> Bool {
+    func send(_ whole: MirrorWrite, releasing releases: Bool = false) throws(CLIError) -> Bool {
         var rest: ArraySlice<MirrorChange> = whole.changes[...]
         repeat {
-            var (part, bytes): (MirrorWrite, Int) = (whole, 0)
-            part.changes = []
+            var (request, bytes): (MirrorWrite, Int) = (whole, 0)
+            request.changes = []
             while let change = rest.first, bytes == 0 || bytes + change.size <= Self.requestBytes {
-                part.changes.append(rest.removeFirst())
+                request.changes.append(rest.removeFirst())
                 bytes += change.size
             }
-            guard try send(part: &part) else { return false }
+            request.part = !releases || !rest.isEmpty ? .leading : mayHoldReaders ? .last : .whole
+            mayHoldReaders = true
+            guard try send(&request) else { return false }
+            mayHoldReaders = request.part == .leading
         } while !rest.isEmpty
         return true
     }
 
-    private func send(part: inout MirrorWrite) throws(CLIError) -> Bool {
+    private func send(_ request: inout MirrorWrite) throws(CLIError) -> Bool {
         let deadline: ContinuousClock.Instant = .now + Self.troubleMax
         while true {
             var body: ByteWriter = ByteWriter()
-            part.serial = state?.serial ?? 0
-            body.write(part)
+            request.serial = state?.serial ?? 0
+            body.write(request)
             do throws(CLIError) {
                 let server: ServerLine = try line.current()
                 try server.ask("POST", HTTPStandbyRequest.changesPath, body.bytes)
@@ -131,7 +142,9 @@ final class StandbyRing {
                 try line.recover(from: error)
             }
             try update { _ in }
-            if part.kind == .changes { part.kind = .repeatedChanges }
+            if request.kind == .changes { request.kind = .repeatedChanges }
+            // A shard that the failed attempt has held may have split since.
+            if request.part == .whole { request.part = .last }
         }
     }
 

@@ -177,6 +177,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case endFeedAtOwnPosition = "end-feed-at-own-position"
     case mirrorOldSerials = "mirror-old-serials"
     case mirrorInAnyEpoch = "mirror-in-any-epoch"
+    case readPastHolds = "read-past-holds"
+    case showHeldCopies = "show-held-copies"
 
     // Key locks
     case servePastKeyLocks = "serve-past-key-locks"

@@ -49,7 +49,8 @@ package struct Database: Hashable, Sendable {
         switch Space(of: name, in: slot) {
         case nil where !OwnEntry.isName(name): self = .zero
         case .database: self.init(in: slot)
-        case nil, .scripts, .replies, .pages, .garbage, .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes:
+        case nil, .scripts, .replies, .pages, .garbage, .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes,
+            .hold:
             return nil
         }
     }

@@ -63,7 +63,7 @@ package struct SlotPiece: Equatable, Sendable {
         case nil: name.count <= Limits.keyBytesMax && !OwnEntry.isName(name)
         case .database, .scripts: name.count <= Space.prefixBytes + Limits.keyBytesMax
         case .pages: name.count == CollectionID.pageNameBytes
-        case .replies, .garbage, .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes: false
+        case .replies, .garbage, .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes, .hold: false
         }
     }
 

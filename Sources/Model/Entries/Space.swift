@@ -36,6 +36,8 @@ package enum Space: UInt8, Sendable {
     case intents = 13
     /// The `Vote`s of parallel commits.
     case votes = 14
+    /// An empty record in the first slot of a standby's shard, while that has only a part of a batch (`MirrorHold`).
+    case hold = 15
 
     package static let prefixBytes = 4
     package static let scriptSlot = Slot(key: Array("scripts".utf8))
@@ -110,7 +112,7 @@ extension Slot {
         case .database: Database(in: self) != nil
         case .scripts: self == Space.scriptSlot
         case .replies, .pages, .garbage: true
-        case .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes: false
+        case .flush, .lock, .staged, .decisions, .timers, .cutMark, .intents, .votes, .hold: false
         }
     }
 }

@@ -10,11 +10,21 @@ package struct MirrorWrite: Equatable, Sendable {
         case repeatedChanges = 3
     }
 
+    /// Which part of a batch it is. Readers see a batch whole or not at all.
+    package enum Part: UInt8, Sendable {
+        case whole = 1
+        /// More follows, so the shards that it changes keep their readers waiting.
+        case leading = 2
+        /// Lets the readers of all shards go on.
+        case last = 3
+    }
+
     /// That of the `StandbyState` under which it was sent.
     package var serial: UInt64 = 0
     /// The only epoch of its shard in which it may take effect.
     package var epoch: Epoch = 0
     package var kind: Kind
+    package var part: Part = .whole
     package var mask: PageMask
     package var flushed: [Database] = []
     package var changes: [MirrorChange] = []
@@ -27,6 +37,7 @@ extension MirrorWrite: WireFormat {
         writer.write(serial)
         writer.write(epoch)
         writer.write(kind.rawValue)
+        writer.write(part.rawValue)
         writer.write(mask)
         writer.write(flushed.map(\.number))
         writer.write(changes)
@@ -34,8 +45,10 @@ extension MirrorWrite: WireFormat {
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         (serial, epoch) = try (reader.readUInt64(), reader.readUInt32())
-        guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid("write of a standby") }
-        (self.kind, mask) = (kind, try reader.read())
+        guard let kind = Kind(rawValue: try reader.readUInt8()), let part = Part(rawValue: try reader.readUInt8()) else {
+            throw .invalid("write of a standby")
+        }
+        (self.kind, self.part, mask) = (kind, part, try reader.read())
         flushed = try reader.readBytes(max: Database.count).map(Database.init(number:))
         changes = try reader.readArray(elementBytesMin: MirrorChange.wireBytesMin)
     }

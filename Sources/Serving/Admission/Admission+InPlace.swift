@@ -29,6 +29,7 @@ extension Admission {
         replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
             && !(replicator.isExcused && replicator.fullMember.skips(replica))
             && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(slot, of: replica))
+            && !(isStandby && mirrorHold.isInTable(of: replica))
     }
 
     /// At a lone node such a read waits for pending writes, so that every pipeline there reads its own writes.
@@ -60,7 +61,9 @@ extension Admission {
 
     /// The locks and waiters in single slots of a wide shard do not make it unsteady.
     @inline(__always)
-    func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool { lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) }
+    func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool {
+        lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) || isStandby && mirrorHold.holds(replica)
+    }
 
     func isFollowed(_ replica: Replica, by count: Int) -> Bool {
         isClear(replica, .forReadInPlace)

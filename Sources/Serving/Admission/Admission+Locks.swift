@@ -108,6 +108,7 @@ extension Admission {
 
     /// Nil if the slot has no lock.
     func lockReason(in slot: Slot, _ replica: Replica) -> String? {
+        if isStandby, mirrorHold.holds(replica) { return MirrorHold.reason }
         if replica.spansRing, !isClear(replica, .locks) { return "its database waits for a long command" }
         let lock: SlotLock? = slotLocks.lock(at: slot)
         if let held = lockTable.reservations(in: slot).first, !held.isPrepared || lock == nil {

@@ -82,13 +82,18 @@ package final class Admission: ServingPart {
         // Every request of an older epoch goes back. A resend must be able to trust its first epoch, and none may overtake one that
         // went back before.
         if request.epoch < replica.epoch, !has(.readUnderAnOlderEpoch) || isWrite && !request.isResend { return .redirect }
-        let found: Obstacles = obstacles(in: replica)
+        var found: Obstacles = obstacles(in: replica)
         if found.contains(.disputed), !found.includeAny(.corrupt + .sealed), let reason = integrity.stopReason(replica) {
             return .refuse(reason)
         }
         // A backup's first read of a shard with several slots appends a mark, which must not divide staged effects.
         let marksCut: Bool = replica.isWide && backupCuts.mustMark(for: request, replica)
         if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
+        if isStandby, mirrorHold.holds(replica) {
+            if mirrorHold.concerns(request) { return .waitForTurn }
+            // The readers that wait must not keep out the writes that they wait for.
+            found.subtract(.waiters)
+        }
         if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
         if hasPartialLocks(replica, found) || replica.isWide && request.operation.isStep {
             let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)

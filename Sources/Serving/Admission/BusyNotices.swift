@@ -46,7 +46,7 @@ package final class BusyNotices: ServingPart {
     /// True if the shard works on a long command or transaction, its own or one that an earlier leader has left, and is getting on with it.
     private func isBusy(_ replica: Replica) -> Bool {
         guard
-            !longCommands.commands(in: replica).isEmpty
+            !longCommands.commands(in: replica).isEmpty || mirrorHold.isAtWork(in: replica)
                 || reservations.all(in: replica).contains(where: isAtWork)
                 || lockTable.lockedSlots(of: replica).contains(where: resolvesEffects),
             admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
@@ -63,7 +63,7 @@ package final class BusyNotices: ServingPart {
         if admission.queue.hasSpan(in: replica), held.request.operation.isStep {
             return held.request.operation.fetch?.isBrief != true
         }
-        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot)
+        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica)
             || holders(against: held, replica).contains(where: isAtWork)
     }
 

@@ -12,6 +12,7 @@ import TorcWire
 final class Mirror: ServingPart {
     private static let reason: String = "this ring has just become a standby, and takes no writes"
 
+    private(set) lazy var hold: MirrorHold = attached(MirrorHold(replicator))
     private var serials: [ShardID: UInt64] = [:]
 
     /// Why a write cannot be appended. Clients seldom get this far, since their own node refuses them.
@@ -59,12 +60,13 @@ final class Mirror: ServingPart {
             }
             draft.make(LogEntry.KeyedChange(key: name, change: effect, slot: change.slot))
         }
+        hold.update(for: write, in: draft, replica)
         // The source deletes its own garbage, and the feed brings those deletions.
         if write.kind != .copy, draft.makesPages || writeSets.mustSeeHeads(replica) { _ = draft.updateTimers() }
         writeSets.finish(of: replica, findsGarbage: write.kind == .copy)
         // Readers that have fetched a part of their keys start again.
-        for held in reservations.all(in: replica) where !held.isPrepared && held.otherSlots == nil {
-            reservations.end(held, replica)
+        if !write.changes.isEmpty || !write.flushed.isEmpty {
+            for held in reservations.all(in: replica) where !held.isPrepared && !held.isBrief { reservations.end(held, replica) }
         }
         return Computation(change: draft.change, answer: .written())
     }

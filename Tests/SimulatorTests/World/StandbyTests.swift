@@ -6,7 +6,7 @@ import XCTest
 
 @testable import TorcSimulator
 
-/// A paused node of a standby may pass on a write of the follower long after later ones.
+/// A paused node of a standby may pass on a write of the follower long after later ones, and a follower may die within a batch.
 final class StandbyTests: XCTestCase {
     private struct Scene {
         let ring: SettledRing
@@ -24,23 +24,31 @@ final class StandbyTests: XCTestCase {
         }
 
         @discardableResult
-        func ask(_ operation: TorcModel.Operation, of key: [UInt8]) -> Outcome? {
+        func ask(_ operation: TorcModel.Operation, of key: [UInt8], at level: Consistency = .quorum) -> Outcome? {
             for node in world.nodes { node.process?.service.parameters = Parameters([Parameter(.init(.standby), 1)]) }
             var outcome: Outcome?
-            ring[client].receive { $0.coordinator.ask(operation, of: key, in: slot) { outcome = $0 } }
+            ring[client].receive { $0.coordinator.ask(operation, of: key, in: slot, consistency: level) { outcome = $0 } }
             for _ in 0..<1_000 where outcome == nil { world.run(for: .milliseconds(3)) }
             XCTAssertNil(world.failure)
             return outcome
         }
 
-        func mirror(_ value: UInt8, serial: UInt64, epoch: Epoch) {
+        func mirror(_ value: UInt8, serial: UInt64, epoch: Epoch, as part: MirrorWrite.Part = .whole) {
             var write = MirrorWrite(.changes, mask: PageMask(high: 1, low: 1))
             write.changes = [MirrorChange(.set(Content([value], isCollection: false)), of: key, in: slot)]
-            (write.serial, write.epoch) = (serial, epoch)
+            (write.serial, write.epoch, write.part) = (serial, epoch, part)
             ask(.mirror(write), of: [])
         }
 
-        var value: [UInt8]? { if case .found(let entry)? = ask(.get, of: key) { entry.value } else { nil } }
+        var value: [UInt8]? { value(at: .quorum) }
+
+        func value(at level: Consistency) -> [UInt8]? {
+            if case .found(let entry)? = ask(.get, of: key, at: level) { entry.value } else { nil }
+        }
+
+        func read(then handle: @escaping (Outcome) -> Void) {
+            ring[client].receive { $0.coordinator.ask(.get, of: key, in: slot, consistency: .quorum) { handle($0) } }
+        }
     }
 
     func test_lateWrite_atTheSameLeader_changesNothing() {
@@ -63,6 +71,46 @@ final class StandbyTests: XCTestCase {
             scene.mirror(1, serial: 1, epoch: epoch)
             XCTAssertEqual(scene.value, defect == nil ? [2] : [1])
         }
+    }
+
+    func test_partOfABatch_isShownByNoLeader() {
+        for defect in [nil, Defect.readPastHolds] {
+            let scene = Scene(defect)
+            let leader = scene.leader
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+            XCTAssertEqual(scene.value, defect == nil ? nil : [1])
+            scene.world.perform(.crash(leader, afterEffects: nil))
+            XCTAssertTrue(scene.world.run(upTo: .seconds(10)) { scene.leader != leader })
+            scene.world.run(for: .seconds(1))
+            XCTAssertEqual(scene.value, defect == nil ? nil : [1])
+            scene.mirror(2, serial: 2, epoch: scene.configuration.epoch, as: .last)
+            XCTAssertEqual(scene.value, [2])
+        }
+    }
+
+    func test_partOfABatch_isShownByNoCopy() {
+        for defect in [nil, Defect.showHeldCopies] {
+            let scene = Scene(defect)
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+            scene.world.run(for: .milliseconds(200))
+            XCTAssertEqual(scene.value(at: .one), defect == nil ? nil : [1])
+        }
+    }
+
+    func test_reader_waitsForABatchThatOutlastsItsTimeout() {
+        let scene = Scene(nil)
+        var outcome: Outcome?
+        scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+        scene.read { outcome = $0 }
+        for _ in 0..<10 {
+            scene.world.run(for: .milliseconds(500))
+            scene.mirror(2, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+        }
+        XCTAssertNil(outcome)
+        scene.mirror(3, serial: 1, epoch: scene.configuration.epoch, as: .last)
+        XCTAssertTrue(scene.world.run(upTo: .seconds(1)) { outcome != nil })
+        guard case .found(let entry)? = outcome else { return XCTFail("\(String(describing: outcome))") }
+        XCTAssertEqual(entry.value, [3])
     }
 
     func test_writeOfAClient_isRefusedByTheLeader() {

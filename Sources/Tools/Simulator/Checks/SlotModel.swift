@@ -288,7 +288,7 @@ struct SlotModel {
         var problem: (Failure.Law, String)?
         entry.forEachChange(in: slot) { key, new in
             let (space, present) = (Space(of: key, in: slot), states[key]?.last?.entry)
-            if space == .flush || space == .cutMark
+            if space == .flush || space == .cutMark || space == .hold
                 || new == nil && (flushed.contains(key) || hasLost && states[FlushMarker.name(in: slot)] != nil)
             {
                 return
