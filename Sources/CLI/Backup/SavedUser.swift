@@ -34,6 +34,28 @@ struct SavedUser: Equatable {
         isDefault && acceptsAnyPassword && has("~*") && has("&*") && rules.last == word("+@all") && !limitsDatabases
     }
 
+    /// The rules that give its password hashes.
+    var passwords: [[UInt8]] {
+        get { rules.filter(Self.isPassword) }
+        set { rules = rules.prefix(1) + newValue + rules.dropFirst().filter { !Self.isPassword($0) } }
+    }
+
+    /// True if it can log in, and change users or settings.
+    var mayAdminister: Bool {
+        let flags: [[UInt8]] = ["on", "off", "nopass", "sanitize-payload", "skip-sanitize-payload"].map { word($0) }
+        let permissions: [[UInt8]] = rules.filter { !Self.isPassword($0) && !flags.contains($0) }
+        let first: [UInt8] = Array(permissions.prefix { $0.first != UInt8(ascii: "(") }.joined(separator: [Self.space]))
+        let selectors: [[UInt8]] = permissions.filter { $0.first == UInt8(ascii: "(") }.map { Array($0.dropFirst().dropLast()) }
+        let rights: Rights = Rights(bytes: Array(([first] + selectors).joined(separator: [UInt8(ascii: "\n")])))
+        let demands: [Demand] = [Demand("acl", word("setuser")), Demand("config", word("set"))]
+        return has("on") && demands.contains { rights.denial(of: [$0]) == nil }
+    }
+
+    /// Whether the two differ in nothing but their passwords.
+    func hasRules(of other: SavedUser) -> Bool {
+        rules.filter { !Self.isPassword($0) } == other.rules.filter { !Self.isPassword($0) }
+    }
+
     var disabled: SavedUser {
         var copy: SavedUser = self
         copy.rules = rules.map { $0 == word("on") ? word("off") : $0 }
@@ -47,6 +69,7 @@ struct SavedUser: Equatable {
         return RedisRequest(words: head + Self.clearingRules.map { word($0) } + rules)
     }
 
+    private static func isPassword(_ rule: [UInt8]) -> Bool { rule.first == UInt8(ascii: "#") }
     private func has(_ rule: String) -> Bool { rules.contains(word(rule)) }
 }
 

@@ -6,7 +6,7 @@ import TorcProtocol
 
 /// PROMOTE: lets a standby take writes.
 ///
-///     planned:    freeze the source ──▶ wait for its final point ──▶ promote ──▶ make the source this ring's standby
+///     planned:    freeze the source ──▶ wait for its final point ──▶ copy users and settings ──▶ promote ──▶ reverse the roles
 ///     otherwise:  finish the stored batch ──▶ promote
 struct PromoteCommand {
     /// A standby whose state is younger has a source that is alive.
@@ -30,7 +30,7 @@ struct PromoteCommand {
         }
         var advice: String = "keep clients away from the old ring"
         if let source, state.phase != .promoted {
-            try switchOver(from: StandbyRing(source), state)
+            try switchOver(from: StandbyRing(source), state, printer)
             advice =
                 "nothing is lost, and the old ring is read-only. To let it follow, run: "
                 + "torc -server \(source.servers[0]) standby \(ring.place.servers[0])"
@@ -68,7 +68,7 @@ struct PromoteCommand {
         try ring.set(.no)
     }
 
-    private func switchOver(from source: StandbyRing, _ state: StandbyState) throws(CLIError) {
+    private func switchOver(from source: StandbyRing, _ state: StandbyState, _ printer: Printer) throws(CLIError) {
         guard state.source == source.place.id else { throw .refused("the standby follows ring \(state.source), not that one") }
         try source.place.checkCanBeFollowed()
         // An earlier attempt may have been interrupted after its first step.
@@ -79,6 +79,7 @@ struct PromoteCommand {
         }
         let feed: FeedClient = FeedClient(ring.place)
         _ = try feed.start()
+        let latest: FollowedConfiguration = try FollowedConfiguration(from: source.configuration)
         try source.set(.frozen)
         do throws(CLIError) {
             try awaitFinalState()
@@ -88,6 +89,8 @@ struct PromoteCommand {
             try source.set(.no)
             throw CLIError(message: "\(error.message); the source takes writes again", code: .unavailable)
         }
+        var configuration: StandbyConfiguration = StandbyConfiguration(of: ring, printer: printer)
+        configuration.copy(latest)
         let start: FeedProgress? = try feed.start()
         try promote()
         var (reverse, progress): (StandbyState, ByteWriter) = (

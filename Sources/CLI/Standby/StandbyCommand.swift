@@ -14,6 +14,7 @@ final class StandbyCommand {
     private let ring: StandbyRing
     private let source: RingPlace
     private let printer: Printer
+    private lazy var configuration: StandbyConfiguration = StandbyConfiguration(of: ring, printer: printer)
     private var isFollowing: Bool = false
 
     init(_ options: StandbyOptions, at place: RingPlace, of source: RingPlace, printer: Printer) throws(CLIError) {
@@ -24,9 +25,11 @@ final class StandbyCommand {
     func run() throws(CLIError) -> ExitCode {
         var progress: FeedProgress? = try prepare()
         do throws(CLIError) {
+            try adopt(FollowedConfiguration(from: ConfigurationClient(source)))
+            let watcher: SourceWatcher = try SourceWatcher(source)
             return try Interruption.watch { () throws(CLIError) in
                 while !Interruption.isRequested {
-                    try follow(FeedTap(of: source, from: progress.take()))
+                    try follow(FeedTap(of: source, from: progress.take()), watcher)
                     if !Interruption.isRequested {
                         printer.error("the standby's data does not fit the changes, so it is copied again")
                     }
@@ -77,7 +80,7 @@ final class StandbyCommand {
     }
 
     /// Returns if the user interrupts, or the standby's data does not fit.
-    private func follow(_ tap: FeedTap) throws(CLIError) {
+    private func follow(_ tap: FeedTap, _ watcher: SourceWatcher) throws(CLIError) {
         var batch: MirrorBatch = MirrorBatch(mask: ring.state?.mask ?? Self.newMask)
         while !Interruption.isRequested {
             guard var chunk = try tap.next(within: .seconds(1)) else {
@@ -94,9 +97,16 @@ final class StandbyCommand {
                 continue
             }
             guard try ring.apply(batch.takeSteps(), reaching: next) else { return }
+            // The batch has shown that the source is still the same ring, and that nobody has taken over. PROMOTE makes the last copy.
+            if next.phase != .final, let latest = watcher.takeLatest() { try adopt(latest) }
             guard next.phase != .partial, BackupCommand.now.milliseconds.less(next.time.milliseconds) < 2_000 else { continue }
             if !exchange(&isFollowing, with: true) { printer.line("the standby has caught up, and follows ring \(source.id)") }
         }
+    }
+
+    private func adopt(_ latest: FollowedConfiguration) throws(CLIError) {
+        let copied: [UInt64] = configuration.copy(latest)
+        if copied != ring.state?.copiedLogins { try ring.update { $0.copiedLogins = copied } }
     }
 
     private func state(after chunk: FeedChunk) -> StandbyState? {
@@ -130,7 +140,8 @@ final class StandbyCommand {
 
     /// A new mask keeps the new pages apart from those of an earlier copy, which are being collected.
     private func load(_ snapshot: BackupChain) throws(CLIError) {
-        let state: StandbyState = StandbyState(source: source.id, mask: Self.newMask)
+        var state: StandbyState = StandbyState(source: source.id, mask: Self.newMask)
+        state.copiedLogins = ring.state?.copiedLogins ?? []
         try ring.store(state)
         var (write, bytes, total): (MirrorWrite, Int, UInt64) = (MirrorWrite(.copy, mask: state.mask), 0, 0)
         var progress: ProgressLine = ProgressLine("loading")

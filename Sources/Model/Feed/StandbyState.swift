@@ -30,6 +30,8 @@ package struct StandbyState: Equatable, Sendable {
     package var stepsDone: UInt32 = 0
     /// The follower's place in the feed, in its own encoding.
     package var progress: [UInt8] = []
+    /// Hashes of the user names and passwords that came from the source. Only these go when the source drops them.
+    package var copiedLogins: [UInt64] = []
 
     package init(source: String, mask: PageMask) { (self.source, self.mask) = (source, mask) }
 
@@ -51,6 +53,8 @@ extension StandbyState: WireFormat {
         writer.write(stepCount)
         writer.write(stepsDone)
         writer.write(progress)
+        writer.write(UInt32(copiedLogins.count))
+        for hash in copiedLogins { writer.write(hash) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -60,5 +64,6 @@ extension StandbyState: WireFormat {
         guard let phase = Phase(rawValue: try reader.readUInt8()) else { throw .invalid("phase of a standby") }
         (self.phase, time) = (phase, try reader.read())
         (stepCount, stepsDone, progress) = try (reader.readUInt32(), reader.readUInt32(), reader.readBytes(max: 1 << 20))
+        for _ in 0..<(try reader.readUInt32()) { copiedLogins.append(try reader.readUInt64()) }
     }
 }
