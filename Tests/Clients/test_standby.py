@@ -1,7 +1,13 @@
 """`torc standby` and `torc promote`: a second site. And `torc export -follow`: the way back to Redis."""
 
+import http.client
+import itertools
 import json
+import os
+import pathlib
 import signal
+import struct
+import threading
 import time
 import unittest
 
@@ -20,7 +26,7 @@ from followers import (
     servers,
     torc,
 )
-from processes import HOST, Redis, Ring, until
+from processes import HOST, Redis, Ring, folder, run, until
 
 
 @unittest.skipUnless(settings.target == "torc", "redis-server has replicas instead")
@@ -62,11 +68,12 @@ class Standby(Base):
         fill_with_every_type(one)
         for client in zero, one:
             change_every_type(client)
+        sha = zero.script_load("return 7")
         zero.swapdb(1, 2)
         zero.execute_command("HEXPIRE", "hash", 3_600, "FIELDS", 1, "field9")
         zero.function_load("#!lua name=kept\nredis.register_function{function_name='one', callback=function() return 1 end, flags={'no-writes'}}")
         self.await_equal(first.nodes[0], second.nodes[0])
-        self.assertEqual(reader.fcall("one", 0), 1)
+        self.assertEqual((reader.fcall("one", 0), reader.evalsha(sha, 0)), (1, 7))
         self.assertEqual(reader.eval("return redis.call('HGET', KEYS[1], 'field7')", 1, "hash"), b"new")
         for write in lambda: reader.set("own", 1), lambda: reader.flushall(), lambda: reader.eval("return redis.call('DEL', KEYS[1])", 1, "hash"):
             self.assertRaises(redis.ReadOnlyError, write)
@@ -146,6 +153,192 @@ class Standby(Base):
         self.assertIn("-flush", torc(source, "standby", servers(standby), code=1))
         self.start(source, "standby", servers(standby), "-flush")
         self.await_equal(standby.nodes[0], source.nodes[0])
+
+
+class Auditor:
+    """Reads the standby in a loop, and notes each result that no state of the source had."""
+
+    def __init__(self, node, read, is_right, **options):
+        self.is_running, self.seen, self.wrong, self.refusals = True, set(), [], []
+        self.thread = threading.Thread(target=self.work, args=(node, read, is_right, options), daemon=True)
+        self.thread.start()
+
+    def work(self, node, read, is_right, options):
+        with connect(node, **options) as client:
+            while self.is_running:
+                try:
+                    values = tuple(int(value or 0) for value in read(client))
+                except redis.RedisError as error:
+                    self.refusals.append(str(error))
+                    continue
+                self.seen.add(values)
+                if not is_right(values):
+                    self.wrong.append(values)
+                time.sleep(0.002)  # the pace of the load
+
+    def stop(self):
+        self.is_running = False
+        self.thread.join()
+
+
+class Readers(Base):
+    ACCOUNTS = tuple(f"account:{number}" for number in range(Bank.ACCOUNTS))
+
+    def audit(self, standby, reads_copies):
+        def in_multi(client):
+            pipeline = client.pipeline()
+            for key in self.ACCOUNTS:
+                pipeline.get(key)
+            return pipeline.execute()
+
+        def from_copy(client):
+            client.execute_command("READONLY")
+            return client.mget(self.ACCOUNTS)
+
+        script = "local all = {} for i, key in ipairs(KEYS) do all[i] = redis.call('GET', key) or 0 end return all"
+        reads = [lambda client: client.mget(self.ACCOUNTS), in_multi, lambda client: client.eval_ro(script, len(self.ACCOUNTS), *self.ACCOUNTS)]
+        reads += [from_copy] if reads_copies else []
+        auditors = [Auditor(node, read, lambda values: sum(values) == 0) for node, read in zip(itertools.cycle(standby.nodes), reads)]
+        auditors.append(Auditor(standby.nodes[1], lambda client: client.mget("a", "b"), lambda values: values[0] == values[1] > 0, db=1))
+        for auditor in auditors:
+            self.addCleanup(auditor.stop)
+        return auditors
+
+    def write_much(self, source, bank, rounds):
+        """Makes batches that need several requests, and some with a flush inside a transaction."""
+        with connect(source.nodes[0]) as zero, connect(source.nodes[0], db=1) as one:
+            for _ in range(rounds):
+                number = next(self.numbers)
+                zero.mset({f"padding:{index}": bytes([number]) * 60_000 for index in range(100)})
+                one.pipeline().flushdb().set("a", number).set("b", number).execute()
+                bank.await_transfers(60)
+        return number
+
+    def await_number(self, standby, number):
+        def has_arrived():
+            try:
+                return client.get("a") == b"%d" % number
+            except redis.ResponseError:
+                return False
+
+        with connect(standby.nodes[0], db=1) as client:
+            until(has_arrived, 60, "the standby has the last transaction")
+
+    def leave_batch_unfinished(self, node):
+        """Does what a follower does that dies after the first request of a batch. That request flushes the empty database 9."""
+        connection = http.client.HTTPConnection(*node.address, timeout=30)
+        self.addCleanup(connection.close)
+        connection.request("GET", "/cluster/standby")
+        serial = connection.getresponse().read()[:8]
+        write = serial + struct.pack("<IBB12xIBI", 0, 2, 2, 1, 9, 0)
+        connection.request("POST", "/cluster/standby/changes", write, {"Content-Type": "application/octet-stream"})
+        self.assertEqual(connection.getresponse().status, 204)
+
+    def test_readers_see_whole_transactions_on_one_shard_and_on_several(self):
+        source, standby = self.make_ring(3), self.make_ring(3)
+        self.numbers = itertools.count(1)
+        bank = Bank(source)
+        self.addCleanup(bank.stop)
+        self.write_much(source, bank, 1)
+        follower = self.start(standby, "standby", servers(source))
+        for is_one_shard in True, False:
+            auditors = self.audit(standby, reads_copies=is_one_shard)
+            self.await_number(standby, self.write_much(source, bank, 5))
+            follower.stop()
+            number = self.write_much(source, bank, 5)
+            follower.start()
+            self.await_number(standby, number)
+            for auditor in auditors:
+                auditor.stop()
+            print(f"states seen: {[len(auditor.seen) for auditor in auditors]}; refusals: {[auditor.refusals for auditor in auditors]}")
+            self.assertEqual([len(auditor.wrong) for auditor in auditors], [0] * len(auditors))
+            self.assertGreater(min(len(auditor.seen) for auditor in auditors), 2)
+            self.assertNotIn("copying", follower.text)
+            if not is_one_shard:
+                break
+
+            # An unfinished batch refuses readers, also in the parts of a split, until a follower is back.
+            follower.stop()
+            self.leave_batch_unfinished(standby.nodes[0])
+            for _ in range(2):
+                standby.add().await_ready()
+            standby.await_settled()
+            client = self.enterContext(connect(standby.nodes[4], socket_timeout=20))
+            for key in self.ACCOUNTS[:4]:
+                self.assertRaisesRegex(redis.ResponseError, "only a part", client.get, key)
+            follower.start()
+            self.await_number(standby, self.write_much(source, bank, 1))
+
+
+class Configuration(Base):
+    def torc_as(self, ring, user, *words):
+        command = [os.path.join(settings.binaries, "torc"), "-server", servers(ring), *self.login(user), *words]
+        code, output, errors = run(command, 60)
+        self.assertEqual(code, 0, output + errors)
+        return output + errors
+
+    def login(self, user, prefix="-"):
+        file = pathlib.Path(folder("torc-password."), user)
+        file.touch(0o600)
+        file.write_text(f"{user}-password")
+        return f"{prefix}user", user, f"{prefix}password-file", str(file)
+
+    def logs_in(self, ring, user, password):
+        try:
+            with connect(ring.nodes[0], username=user, password=password) as client:
+                return client.ping()
+        except redis.AuthenticationError:
+            return False
+
+    def test_users_and_settings_follow_and_nobody_is_locked_out(self):
+        source, standby = self.make_ring(1), self.make_ring(3)
+        first, second = (self.enterContext(connect(ring.nodes[0])) for ring in (source, standby))
+        needed = "~* +dump +scan +select +cluster|info +sync"
+        for client, user, rules in (
+            (first, "root", ">first-root ~* &* +@all"),
+            (first, "reader", f">reader-password {needed}"),
+            (first, "follower", "off"),
+            (first, "shop", ">one ~shop:* +@all -@admin (%R~* +get)"),
+            (first, "gone", ">gone +ping"),
+            (second, "root", ">root-password ~* &* +@all"),
+            (second, "follower", f">follower-password {needed} +replconf +config|set +acl|list +acl|setuser +acl|deluser"),
+            (second, "local", ">local +ping"),
+        ):
+            client.execute_command("ACL", "SETUSER", user, "on", *rules.split())
+        first.execute_command("CONFIG", "SET", "maxmemory", "1gb", "db1.durability", "async", "read-leases", "yes")
+        second.config_set("timeout", 600)
+        follower = self.start(standby, *self.login("follower"), "standby", servers(source), *self.login("reader", "-source-"))
+        wanted = {"maxmemory": str(1 << 30), "db1.durability": "async", "timeout": "0", "read-leases": "no", "standby": "yes"}
+        until(lambda: second.config_get(*wanted) == wanted, 10, "the settings have arrived")
+        denial = "cannot copy the users: user reader lacks the permission +acl|list at the source"
+        self.assertIn(denial, follower.text)
+
+        first.execute_command("ACL", "SETUSER", "reader", "+acl|list")
+        until(lambda: self.logs_in(standby, "gone", "gone") and self.logs_in(standby, "shop", "one"), 10, "the users have arrived")
+        follower.await_text("as they are: follower")
+        self.assertEqual(follower.text.count(denial), 1)
+        self.assertEqual(second.acl_getuser("shop"), first.acl_getuser("shop"))
+        self.assertTrue(self.logs_in(standby, "root", "first-root"))
+        first.config_set("maxmemory", "2gb")
+        until(lambda: second.config_get("maxmemory") == {"maxmemory": str(2 << 30)}, 10, "a changed setting has arrived")
+
+        follower.stop()
+        first.acl_deluser("gone")
+        first.execute_command("ACL", "SETUSER", "root", "resetpass", ">root-password")
+        follower.start()
+        follower.await_text("caught up")
+        until(lambda: not self.logs_in(standby, "gone", "gone") and not self.logs_in(standby, "root", "first-root"), 10, "both are revoked")
+
+        # The follower cannot see these, so they arrive by the switch.
+        first.execute_command("ACL", "SETUSER", "reader", "-acl|list")
+        until(lambda: follower.text.count(denial) == 2, 10, "the follower has lost its permission")
+        first.execute_command("ACL", "SETUSER", "shop", "resetpass", ">two")
+        first.config_set("maxmemory-policy", "allkeys-lru")
+        self.assertIn("nothing is lost", self.torc_as(standby, "root", "promote", "-from", servers(source)))
+        for user, password in ("shop", "two"), ("root", "root-password"), ("follower", "follower-password"), ("local", "local"):
+            until(lambda user=user, password=password: self.logs_in(standby, user, password), 10, f"{user} logs in")
+        self.assertFalse(self.logs_in(standby, "shop", "one"))
+        self.assertEqual(second.config_get("maxmemory-policy"), {"maxmemory-policy": "allkeys-lru"})
 
 
 class Export(Base):
