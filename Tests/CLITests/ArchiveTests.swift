@@ -98,6 +98,18 @@ final class ArchiveTests: XCTestCase {
         XCTAssertEqual(try value(in: archive(), at: Timestamp(milliseconds: 3_999)), "3")
     }
 
+    func test_patchThatDoesNotFit_asksForATrialRun_whichNamesTheDamage() throws {
+        let writer = try startWriter()
+        try write(2...3, by: writer)
+        let usual = chunk(4)
+        let patch = FeedRecord(.patchOfString, of: key, in: Slot(key: key), at: Version(epoch: 1, sequence: 4), value: [1, 2, 3])
+        try writer.add(FeedChunk([patch], endingAt: usual.progress, point: usual.point))
+        try writer.flush()
+        XCTAssertFalse(try archive().state(at: .at(second(3))).needsTrialRun)
+        XCTAssertTrue(try archive().state(at: .at(second(4))).needsTrialRun)
+        assertRefuses(second(4), saying: "its changes do not fit its snapshot")
+    }
+
     func test_writer_goesOnWhereTheFilesEnd_andSegmentsOfTwoWritersAreRefused() throws {
         let writer = try startWriter()
         try write(2...3, by: writer)

@@ -1,6 +1,7 @@
 """Backups that can be trusted: encrypted, in S3, verified, kept after a mistake, and restored into a ring that is in use."""
 
 import collections
+import contextlib
 import json
 import os
 import pathlib
@@ -14,7 +15,8 @@ import unittest
 import redis
 
 import settings
-from processes import HOST, Ring, folder
+from processes import HOST, Ring, folder, free_ports
+from relay import Relay
 from seaweed import ACCESS_KEY, SECRET_KEY, FaultyProxy, Seaweed
 
 
@@ -57,6 +59,20 @@ class Base(unittest.TestCase):
     def content(self, client=None):
         client = client or self.zero
         return {key: client.get(key) for key in client.keys()}
+
+
+class Tunnel(Relay):
+    """A way to one node, behind which the port `real` appears as `shown`."""
+
+    def __init__(self, target, real, shown):
+        self.real, self.shown = (f"{HOST}:{port}".encode() for port in (real, shown))
+        super().__init__(free_ports(1)[0], target)
+
+    async def pump(self, reader, writer, record):
+        with contextlib.suppress(OSError), contextlib.closing(writer):
+            while piece := await reader.read(1 << 16):
+                record += piece
+                writer.write(piece.replace(self.real, self.shown))
 
 
 class Files(Base):
@@ -151,6 +167,22 @@ class Files(Base):
         self.zero.rpush("list", *range(5_000))
         self.torc("restore", "full", "-merge")
         self.assertEqual(self.zero.get("list"), b"old")
+
+    def test_a_restore_goes_to_the_leader_unless_its_address_leads_to_another_ring(self):
+        values = self.fill(300, 10_000)
+        self.torc("backup", "full")
+        other = Ring(settings.binaries, 1)
+        self.addCleanup(other.close)
+        leader = self.ring.leader("key")
+        follower = next(node for node in self.ring.nodes if node is not leader)
+        for shown in leader.port, other.nodes[0].port:
+            self.zero.flushall()
+            tunnel = Tunnel(follower.port, leader.port, shown)
+            self.addCleanup(tunnel.close)
+            self.torc("-server", f"{HOST}:{tunnel.port}", "restore", "full")
+            self.assertEqual(self.content(), values)
+            self.assertEqual(b"POST /cluster/entries" in tunnel.recording(), shown != leader.port)
+        self.assertEqual(other.nodes[0].ask("KEYS", "*")[1], [])
 
     def test_a_user_who_may_flush_but_not_restore_deletes_nothing(self):
         self.zero.set("key", 1)

@@ -27,7 +27,10 @@ LOADS: list[tuple[str, int, list[str]]] = [
 
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-mib", type=int, default=1_024, help="size of the restored data; 0 skips the restore")
-    parser.add_argument("-rounds", type=positive, default=3, help="runs of each load, with and without an archive")
+    parser.add_argument("-value", type=positive, default=1_000, help="bytes of each restored value")
+    parser.add_argument("-rounds", type=positive, default=3, help="runs of each load and restore")
+    parser.add_argument("-nodes", type=positive, default=3, help="size of the ring under load")
+    parser.add_argument("-no-loads", action="store_true", help="measures only the restore")
     parser.add_argument("-divisor", type=positive, default=1, help="divides the number of requests")
 
 
@@ -50,9 +53,9 @@ def lag(files: Path) -> float:
     return time.time() - max(int(path.name[-13:]) for path in files.glob("changes-*[0-9]")) / 1_000
 
 
-def measure_load(count: int, arguments: list[str], archives: bool) -> dict[str, float]:
+def measure_load(nodes: int, count: int, arguments: list[str], archives: bool) -> dict[str, float]:
     """Each run gets a new ring, since a ring goes on keeping changes after its follower has gone."""
-    ring: Ring = ReferenceRing()
+    ring: Ring = ReferenceRing(nodes)
     archive, files = start_archive(ring) if archives else (None, None)
     load: Server = Server(0)
     (before, began), lags = (processor_seconds(ring.nodes), time.monotonic()), [0.0]
@@ -73,39 +76,54 @@ def measure_load(count: int, arguments: list[str], archives: bool) -> dict[str, 
     return row
 
 
-def fill(server: Server, mib: int) -> None:
-    """Strings of 1,000 bytes that do not compress."""
+def fill(server: Server, mib: int, size: int) -> None:
+    """Strings that do not compress."""
     draw, link = random.Random(1), Link(server.address)
-    for start in range(0, mib * 2**20 // 1_000, 1_000):
-        requests: list[bytes] = [encode([b"SET", b"key:%d" % key, draw.randbytes(1_000)]) for key in range(start, start + 1_000)]
+    for start in range(0, mib * 2**20 // size, 1_000):
+        requests: list[bytes] = [encode([b"SET", b"key:%d" % key, draw.randbytes(size)]) for key in range(start, start + 1_000)]
         exchange([Errand(link, requests, len(requests))], 300)
 
 
-def measure_restore(mib: int) -> None:
+def load_seconds(saved: Redis) -> float:
+    loaded: Redis = Redis("--dir", saved.folder)
+    found: re.Match[str] = until(lambda: re.search(r"DB loaded from disk: ([\d.]+)", Path(loaded.out).read_text()), 600, "Redis has loaded")
+    loaded.end()
+    return float(found[1])
+
+
+def restore(files: Path, nodes: int) -> tuple[float, float, float]:
+    """Seconds: of the restore, of the CPU of all nodes, and of the CPU of the busiest one."""
+    with ReferenceRing(nodes) as ring:
+        began: float = time.monotonic()
+        finish(torc(ring, "restore", str(files), "-at", "latest"))
+        return time.monotonic() - began, processor_seconds(ring.nodes), max(processor_seconds([node]) for node in ring.nodes)
+
+
+def measure_restore(options: argparse.Namespace) -> None:
     peer: Redis = Redis()
-    fill(peer, mib)
+    fill(peer, options.mib, options.value)
     peer.ask("SAVE")
     peer.end()
-    loaded: Redis = Redis("--dir", peer.folder)
-    found: re.Match[str] | None = re.search(r"DB loaded from disk: ([\d.]+)", Path(loaded.out).read_text())
-    loaded.end()
     source: Ring = Ring(settings.binaries, 1)
-    fill(source.nodes[0], mib)
+    fill(source.nodes[0], options.mib, options.value)
     archive, files = start_archive(source, "-rate", "0")
     archive.end(signal.SIGINT)
     source.close()
-    ring: Ring = ReferenceRing()
-    began: float = time.monotonic()
-    finish(torc(ring, "restore", str(files), "-at", "latest"))
-    print(f"{mib} MiB: a restore takes {time.monotonic() - began:.1f} s, and Redis loads them in {found[1] if found else '?'} s")
+    runs: list[tuple[float, ...]] = [(load_seconds(peer), *restore(files, 3), *restore(files, 1)) for _ in range(options.rounds)]
+    redis, *figures = map(statistics.median, zip(*runs, strict=True))
+    print(f"{options.mib} MiB in values of {options.value} bytes: Redis loads them in {redis:.1f} s")
+    for label, (seconds, cpu, busiest) in ("three nodes", figures[:3]), ("a lone node", figures[3:]):
+        print(f"restore to {label}: {seconds:.1f} s, {seconds / max(redis, 0.001):.1f} times that; the nodes' CPU {cpu:.1f} s, the busiest's {busiest:.1f} s")
 
 
 def run(options: argparse.Namespace) -> None:
-    for name, usual, arguments in LOADS:
+    for name, usual, arguments in [] if options.no_loads else LOADS:
         count: int = usual // options.divisor
-        runs: list[list[dict[str, float]]] = [[measure_load(count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)]
+        runs: list[list[dict[str, float]]] = [
+            [measure_load(options.nodes, count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)
+        ]
         for index, label in enumerate(("alone", "with an archive")):
             figures: list[str] = [f"{key} {statistics.median(pair[index][key] for pair in runs):.1f}" for key in runs[0][index]]
             print(f"{name}, {label}: {', '.join(figures)}", flush=True)
     if options.mib:
-        measure_restore(options.mib)
+        measure_restore(options)
