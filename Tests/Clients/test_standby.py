@@ -285,8 +285,8 @@ class Configuration(Base):
 
     def logs_in(self, ring, user, password):
         try:
-            with connect(ring.nodes[0], username=user, password=password) as client:
-                return client.ping()
+            with connect(ring.nodes[0]) as client:
+                return client.execute_command("AUTH", user, password)
         except redis.AuthenticationError:
             return False
 
