@@ -39,6 +39,14 @@ def on_ring(text, ring):
 def pattern(output): return '.*'.join(re.escape(' '.join(part.split())) for part in output.split('…'))
 
 
+class Addresses(unittest.TestCase):
+    def test_redis_cli_is_given_a_port(self):
+        """Without one, a reader's command goes to the Redis on 6379. PRELUDE hides that from the examples."""
+        for page in PAGES:
+            for command, _ in examples(page):
+                with self.subTest(page=page.name): self.assertNotRegex(command, r'redis-cli (?![^;|\n]*-[pu] )')
+
+
 @unittest.skipUnless(settings.target == 'torc', 'it is about a ring')
 class Manual(unittest.TestCase):
     def run_page(self, page, ring):
