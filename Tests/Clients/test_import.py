@@ -213,6 +213,8 @@ class Copying(Case):
         self.assert_empty()
         with open(path, 'rb') as file: self.torc('import', '-', '-map', '0:1,3:0', input=file.read())
         self.assert_same(source, ours=(1, 0))
+        self.assertIn('the import needs -flush or -merge', self.torc('import', path, '-dry-run'))
+        self.assertNotIn('the import needs', self.torc('import', path, '-dry-run', '-merge'))
         self.assertIn('database 0 of the ring is not empty', self.torc('import', path, code=2))
         self.assert_same(source, ours=(1, 0))
         self.torc('import', path, '-map', '0:1,3:0', '-verify')

@@ -169,9 +169,9 @@ final class ImportCommand {
         for (database, count) in survey.keyCounts.sorted(by: <) {
             let target: Int = try databases.use(database).target
             let present: Int = try ring.keyCount(in: target)
-            lines.append(
-                "database \(database): \(Amount.count(count, "key")) into database \(target)\(present > 0 ? ", which has \(Amount.count(present, "key"))" : "")"
-            )
+            let advice: String = options.flushes || options.merges ? "" : ": the import needs -flush or -merge"
+            let remark: String = present > 0 ? ", which has \(Amount.count(present, "key"))\(advice)" : ""
+            lines.append("database \(database): \(Amount.count(count, "key")) into database \(target)\(remark)")
         }
         if survey.unsupportedCount > 0 {
             lines += ["cannot import \(Amount.count(survey.unsupportedCount, "key")):"] + survey.unsupportedLines
