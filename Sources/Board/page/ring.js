@@ -1,5 +1,6 @@
-/* The ring as a picture. Outside an arc for each node, as long as its part of the slots, with its load on top. Within them the slots in
-   their order, each in the color of the node that leads it. What changes hands flies from one node to the other.
+/* The ring as a picture. Outside an arc for each node, as long as its part of the slots, with its load on top. The arc of a
+   node that leads none is thin. Within them the slots in their order, each in the color of the node that leads it.
+   What changes hands flies from one node to the other.
 
    Frames run only while something moves, and redraw only the layers in which it moves. */
 
@@ -55,7 +56,8 @@ class Ring {
     update() {
         if (!state.cluster) return;
         const {nodes} = state.cluster, led = slotsLed();
-        const least = Math.min(0.02, 0.4 / nodes.length);
+        // In a ring of one shard, all nodes but one lead nothing. Their names and loads still need room.
+        const least = Math.min(0.12, 0.4 / nodes.length);
         const shares = nodes.map(node => Math.max(least, (led.get(node.id) ?? 0) / SLOTS));
         const sum = shares.reduce((one, other) => one + other, 0);
         const busiest = Math.max(1, ...nodes.map(node => node.requests_per_second ?? 0));
@@ -229,7 +231,7 @@ class Ring {
             return;
         }
         pen.fillStyle = colors.css(name);
-        this.trace(pen, arc, 0.82, 0.89);
+        this.trace(pen, arc, arc.slots ? 0.82 : 0.875, 0.89);
         pen.fill();
     }
 
