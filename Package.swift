@@ -149,6 +149,7 @@ let package = Package(
         .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU", "CTorcCommit"]),
         layer("TorcConsole", on: ["TorcFlags", "TorcBase"]),
+        layer("TorcBackupFiles", on: ["TorcS3", "TorcConsole", "TorcCrypto", "TorcBase"]),
         layer("TorcSetup", on: ["TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         layer("TorcRedis", on: ["TorcProtocol", "TorcModel", "TorcBase", "CTorcDecimal"]),
         layer(
@@ -187,7 +188,7 @@ let package = Package(
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
                 "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
-                "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "CTorcGNU",
+                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "CTorcGNU",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
@@ -242,7 +243,7 @@ let package = Package(
         tests("ClientTests", of: ["TorcClient", "TorcProtocol", "TorcModel"]),
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags"]),
-        tests("CLITests", of: ["torc", "TorcConsole", "TorcClient", "TorcFeed", "TorcRDB", "TorcModel"]),
+        tests("CLITests", of: ["torc", "TorcBackupFiles", "TorcConsole", "TorcClient", "TorcFeed", "TorcRDB", "TorcModel"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcBase"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),
     ],

@@ -3,6 +3,7 @@ import TorcFeed
 import TorcModel
 import XCTest
 
+@testable import TorcBackupFiles
 @testable import torc
 
 /// Archives that are written from made-up chunks. Chunk n sets the key to n just before second n, and ends at a point at that second.

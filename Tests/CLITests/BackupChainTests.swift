@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcBackupFiles
 @testable import torc
 
 /// A whole backup and those that go on from it are together what a whole one would be.

@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcBackupFiles
 @testable import torc
 
 /// The file of a backup: what was written is read, and nothing else is taken for it.

@@ -1,6 +1,7 @@
 import TorcCrypto
 import XCTest
 
+@testable import TorcBackupFiles
 @testable import torc
 
 final class EncryptionTests: XCTestCase {

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 import TorcBase
 import TorcFeed
 import TorcModel

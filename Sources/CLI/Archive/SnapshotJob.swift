@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcBase
 import TorcFeed
 import TorcModel

@@ -1,4 +1,5 @@
 import CTorcZstd
+import TorcBackupFiles
 import TorcBase
 import TorcModel
 

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcModel
 
 /// A whole backup and those that go on from it, each from the one before: together what the ring was at the time of the last.

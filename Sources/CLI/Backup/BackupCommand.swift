@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 import TorcModel
 
 /// BACKUP: writes what is in a ring to a file, while the ring goes on.

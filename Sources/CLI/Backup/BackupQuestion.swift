@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcFlags
 
 /// What BACKUP and RESTORE are asked for, behind their names.

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcBase
 import TorcModel
 
@@ -65,10 +66,10 @@ struct BackupReader {
         _ number: UInt32, _ read: (Int) throws(CLIError) -> [UInt8], _ name: String, _ checksums: ContentDigest.Running
     ) throws(CLIError) -> BackupBlock {
         let head = try read(BackupBlock.headBytes)
-        guard head.count == BackupBlock.headBytes else { throw torn(name) }
+        guard head.count == BackupBlock.headBytes else { throw BackupFormat.torn(name) }
         guard let count = BackupBlock.restBytes(behind: head) else { throw damage(name, number) }
         let rest = try read(count)
-        guard rest.count == count else { throw torn(name) }
+        guard rest.count == count else { throw BackupFormat.torn(name) }
         guard let block = BackupBlock(head + rest), block.number == number else { throw damage(name, number) }
         rest.suffix(BackupBlock.checksumBytes).withUnsafeBytes { checksums.add($0) }
         return block
@@ -78,10 +79,6 @@ struct BackupReader {
         var reader = ByteReader(bytes)
         guard let value = try? reader.read() as Value, reader.isAtEnd else { return nil }
         return value
-    }
-
-    static func torn(_ name: String) -> CLIError {
-        .refused("\(name) is not whole: it ends too early")
     }
 
     static func damage(_ name: String, _ block: UInt32) -> CLIError {

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcBase
 import TorcModel
 

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcModel
 
 /// The backup that another one is to go on from.

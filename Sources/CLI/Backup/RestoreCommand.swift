@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcModel
 
 /// RESTORE: writes what is in a backup to a ring. Nothing is written before all of it is known to be whole.

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcFlags
 import TorcModel
 import TorcProtocol

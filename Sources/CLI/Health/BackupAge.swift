@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 import TorcModel
 import TorcProtocol
 

@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 
 /// A queue of bytes in a temporary file.
 final class Spool {

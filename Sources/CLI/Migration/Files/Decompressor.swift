@@ -1,5 +1,6 @@
 import CTorcZlib
 import CTorcZstd
+import TorcBackupFiles
 
 /// Unpacks gzip or zstd piece by piece. A file may have several members or frames, as parallel compressors write them.
 final class Decompressor {

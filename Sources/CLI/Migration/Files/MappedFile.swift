@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 
 /// A file, mapped into memory for reading.
 final class MappedFile {

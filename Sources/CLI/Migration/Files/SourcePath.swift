@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 import TorcBase
 
 /// The path of one of Redis's files or folders.

@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcRDB
 
 /// The RDB data at the start of a file. Only its largest value has to fit in memory.

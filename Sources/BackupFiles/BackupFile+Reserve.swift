@@ -1,11 +1,12 @@
 import Glibc
+import TorcConsole
 
 extension BackupFile {
     /// The source or a node may share the disk, and both refuse writes when it is full.
     private static let reserveBytes: Int = 64 << 20
 
     /// Why this temporary file must not grow; nil if it may.
-    var lackOfSpace: CLIError? {
+    package var lackOfSpace: CLIError? {
         var disk: statvfs = statvfs()
         guard fstatvfs(descriptor, &disk) == 0, disk.f_blocks > 0, disk.f_bavail &* disk.f_frsize < Self.reserveBytes else {
             return nil
@@ -13,7 +14,7 @@ extension BackupFile {
         return .refused("\(name) would fill its disk: set TMPDIR to a folder with more space")
     }
 
-    func writeKeepingReserve(_ bytes: [UInt8]) throws(CLIError) {
+    package func writeKeepingReserve(_ bytes: [UInt8]) throws(CLIError) {
         if let lackOfSpace { throw lackOfSpace }
         try write(bytes)
     }

@@ -1,3 +1,4 @@
+import TorcConsole
 import TorcCrypto
 
 /// Writes a backup into an `Envelope`.

@@ -1,5 +1,7 @@
+import TorcConsole
+
 /// Bytes that are read once, from their beginning.
-protocol ByteSource: AnyObject {
+package protocol ByteSource: AnyObject {
     /// What messages call it.
     var name: String { get }
     /// Nil for a pipe.
@@ -9,7 +11,7 @@ protocol ByteSource: AnyObject {
 }
 
 /// A file that is being written. It appears under its name only at `finish`.
-protocol ByteSink: AnyObject {
+package protocol ByteSink: AnyObject {
     var name: String { get }
     func write(_ bytes: [UInt8]) throws(CLIError)
     func finish() throws(CLIError)
@@ -17,19 +19,21 @@ protocol ByteSink: AnyObject {
 }
 
 /// Shows on a terminal how much of a source has been read.
-final class ProgressSource: ByteSource {
+package final class ProgressSource: ByteSource {
     private let source: any ByteSource
     private var progress: ProgressLine
     private var readCount: UInt64 = 0
-    let size: UInt64?
+    package let size: UInt64?
 
-    init(_ source: any ByteSource, step: String) { (self.source, size, progress) = (source, source.size, ProgressLine(step)) }
+    package init(_ source: any ByteSource, step: String) {
+        (self.source, size, progress) = (source, source.size, ProgressLine(step))
+    }
 
     deinit { progress.end() }
 
-    var name: String { source.name }
+    package var name: String { source.name }
 
-    func read(_ count: Int) throws(CLIError) -> [UInt8] {
+    package func read(_ count: Int) throws(CLIError) -> [UInt8] {
         let bytes: [UInt8] = try source.read(count)
         readCount += UInt64(bytes.count)
         // Small files would only make the line flicker.

@@ -1,7 +1,8 @@
+import TorcConsole
 import TorcCrypto
 
 /// The content of a backup, which is encrypted if and only if there are keys.
-final class DecryptingSource {
+package final class DecryptingSource {
     private let source: any ByteSource
     private var header: [UInt8]
     private var key: SealingKey?
@@ -9,7 +10,7 @@ final class DecryptingSource {
     private var chunkCount: UInt64 = 0
     private var isAtEnd: Bool = false
 
-    init(from source: any ByteSource, with keys: BackupKeys?) throws(CLIError) {
+    package init(from source: any ByteSource, with keys: BackupKeys?) throws(CLIError) {
         (self.source, header) = (source, try source.read(BackupFormat.bytes))
         guard header == BackupFormat.start(of: BackupFormat.encryptedNumber) else {
             _ = try BackupFormat.check(header, of: source.name)
@@ -21,7 +22,7 @@ final class DecryptingSource {
             return
         }
         header += try source.read(Envelope.headerBytes - header.count)
-        guard header.count == Envelope.headerBytes else { throw BackupReader.torn(source.name) }
+        guard header.count == Envelope.headerBytes else { throw BackupFormat.torn(source.name) }
         let fingerprint: String = String(
             decoding: header.dropFirst(BackupFormat.bytes).dropLast(Envelope.saltBytes), as: UTF8.self)
         guard fingerprint.allSatisfy(\.isHexDigit) else { throw .refused("\(source.name) is damaged at its beginning") }
@@ -34,7 +35,7 @@ final class DecryptingSource {
     }
 
     /// So many bytes, and fewer only at the end.
-    func read(_ count: Int) throws(CLIError) -> [UInt8] {
+    package func read(_ count: Int) throws(CLIError) -> [UInt8] {
         var bytes: [UInt8] = []
         while true {
             let piece: ArraySlice<UInt8> = unread.prefix(count - bytes.count)

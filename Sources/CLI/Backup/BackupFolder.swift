@@ -1,4 +1,5 @@
 import Glibc
+import TorcBackupFiles
 import TorcModel
 
 /// BACKUP FOLDER -keep N: full backups named by their time, of which the latest N are kept.

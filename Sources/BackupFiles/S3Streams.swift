@@ -1,3 +1,4 @@
+import TorcConsole
 import TorcS3
 
 /// A backup that is read from S3.

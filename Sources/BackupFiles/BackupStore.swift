@@ -1,24 +1,25 @@
 import Glibc
 import TorcBase
+import TorcConsole
 import TorcS3
 
 /// Opens backups by their paths, which are files, `-` for a pipe, or `s3://bucket/name`. With keys, all of them are encrypted.
-final class BackupStore {
-    typealias Item = (name: String, path: String, size: UInt64)
+package final class BackupStore {
+    package typealias Item = (name: String, path: String, size: UInt64)
 
     private let keys: BackupKeys?
     private var client: S3Client?
 
-    init(keys: BackupKeys? = nil) { self.keys = keys }
+    package init(keys: BackupKeys? = nil) { self.keys = keys }
 
-    convenience init(keyFile: String) throws(CLIError) { self.init(keys: try BackupKeys(file: keyFile)) }
+    package convenience init(keyFile: String) throws(CLIError) { self.init(keys: try BackupKeys(file: keyFile)) }
 
     /// The size of a file with so many bytes of content.
-    func size(for count: UInt64) -> UInt64 { keys == nil ? count : EncryptingSink.size(for: count) }
+    package func size(for count: UInt64) -> UInt64 { keys == nil ? count : EncryptingSink.size(for: count) }
 
     // MARK: Files
 
-    func create(_ path: String) throws(CLIError) -> any ByteSink {
+    package func create(_ path: String) throws(CLIError) -> any ByteSink {
         let sink: any ByteSink =
             S3Location.isLocation(path)
             ? try withObject(path, "write") { client throws(S3Error) in try S3Sink(path, by: client) }
@@ -31,13 +32,13 @@ final class BackupStore {
     }
 
     /// For one pass.
-    func open(_ path: String) throws(CLIError) -> any ByteSource {
+    package func open(_ path: String) throws(CLIError) -> any ByteSource {
         guard S3Location.isLocation(path) else { return try BackupFile.read(path) }
         return try withObject(path, "read") { client throws(S3Error) in try S3Source(path, by: client) }
     }
 
     /// For several passes. A pipe or an object is copied to a temporary file, still encrypted, so no later pass can fail for the store.
-    func keep(_ path: String) throws(CLIError) -> BackupFile {
+    package func keep(_ path: String) throws(CLIError) -> BackupFile {
         let source: any ByteSource = try open(path)
         if let file = source as? BackupFile, path != "-" { return file }
         let (input, copy): (ProgressSource, BackupFile) = (
@@ -52,33 +53,22 @@ final class BackupStore {
         return copy
     }
 
-    func reader(of source: any ByteSource) throws(CLIError) -> BackupReader {
-        try BackupReader(source.name, read: content(of: source).read)
-    }
-
-    func content(of source: any ByteSource) throws(CLIError) -> DecryptingSource {
+    package func content(of source: any ByteSource) throws(CLIError) -> DecryptingSource {
         try DecryptingSource(from: source, with: keys)
-    }
-
-    /// Reads all of one file, without the older ones that it may need.
-    func check(_ source: any ByteSource, notesChanges: Bool = false) throws(CLIError) -> (
-        reader: BackupReader, check: BackupCheck
-    ) {
-        var reader: BackupReader = try reader(of: ProgressSource(source, step: "checking"))
-        let check: BackupCheck = try BackupCheck.run(&reader, name: source.name, notesChanges: notesChanges)
-        return (reader, check)
     }
 
     // MARK: Folders
 
-    static func isFolder(_ path: String) -> Bool {
-        S3Location.isLocation(path) ? (try? S3Location(path))?.isFolder == true : SourcePath(path).isFolder
+    package static func isFolder(_ path: String) -> Bool {
+        if S3Location.isLocation(path) { return (try? S3Location(path))?.isFolder == true }
+        var status: stat = stat()
+        return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
     }
 
-    static func path(of name: String, in folder: String) -> String { folder + (folder.hasSuffix("/") ? "" : "/") + name }
+    package static func path(of name: String, in folder: String) -> String { folder + (folder.hasSuffix("/") ? "" : "/") + name }
 
     /// The regular files, in the order of their names.
-    func list(_ folder: String, startingWith start: String = "") throws(CLIError) -> [Item] {
+    package func list(_ folder: String, startingWith start: String = "") throws(CLIError) -> [Item] {
         let files: [(name: String, size: UInt64)] =
             S3Location.isLocation(folder)
             ? try withS3(folder, "list") { client, location throws(S3Error) in try client.list(location, startingWith: start) }
@@ -87,7 +77,7 @@ final class BackupStore {
     }
 
     /// Succeeds too if there is no such file.
-    func remove(_ path: String) throws(CLIError) {
+    package func remove(_ path: String) throws(CLIError) {
         if S3Location.isLocation(path) {
             try withS3(path, "remove") { client, location throws(S3Error) in try client.delete(location) }
         } else if unlink(path) != 0, errno != ENOENT {

@@ -1,12 +1,13 @@
 import Glibc
 import TorcBase
+import TorcConsole
 import TorcCrypto
 
 /// The bytes of a backup, in a file or a pipe.
-final class BackupFile: ByteSource, ByteSink {
+package final class BackupFile: ByteSource, ByteSink {
     /// What people call it.
-    let name: String
-    let descriptor: Int32
+    package let name: String
+    package let descriptor: Int32
 
     private init(_ name: String, _ descriptor: Int32) {
         self.name = name
@@ -15,7 +16,7 @@ final class BackupFile: ByteSource, ByteSink {
 
     deinit { if descriptor > STDERR_FILENO { close(descriptor) } }
 
-    static func failure(_ what: String) -> CLIError {
+    package static func failure(_ what: String) -> CLIError {
         .refused("\(what): \(String(cString: strerror(errno)))")
     }
 
@@ -25,7 +26,7 @@ final class BackupFile: ByteSource, ByteSink {
     private static func partial(_ path: String) -> String { path + ".partial" }
 
     /// - Parameter path: `-`: standard output.
-    static func create(_ path: String) throws(CLIError) -> BackupFile {
+    package static func create(_ path: String) throws(CLIError) -> BackupFile {
         guard path != "-" else { return try standardOutput() }
         let descriptor = open(partial(path), O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure("cannot write \(partial(path))") }
@@ -49,42 +50,42 @@ final class BackupFile: ByteSource, ByteSink {
     }
 
     /// Removes the world's access to a file that a shell created for standard output.
-    func hideFromOthers() {
+    package func hideFromOthers() {
         var status: stat = stat()
         guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return }
         fchmod(descriptor, status.st_mode & 0o770)
     }
 
-    func write(_ bytes: [UInt8]) throws(CLIError) {
+    package func write(_ bytes: [UInt8]) throws(CLIError) {
         guard BlockingWrite.all(bytes, to: descriptor) else { throw Self.failure("cannot write \(name)") }
     }
 
     /// It is on the disk, under its name.
-    func finish() throws(CLIError) {
+    package func finish() throws(CLIError) {
         guard descriptor != STDOUT_FILENO else { return }
         guard fsync(descriptor) == 0, rename(Self.partial(name), name) == 0 else { throw Self.failure("cannot write \(name)") }
         do { try PrivateFile(name).syncName() } catch { throw .refused(error.description) }
     }
 
-    func discard() { if descriptor != STDOUT_FILENO { unlink(Self.partial(name)) } }
+    package func discard() { if descriptor != STDOUT_FILENO { unlink(Self.partial(name)) } }
 
     // MARK: Reading
 
     /// - Parameter path: `-`: standard input.
-    static func read(_ path: String) throws(CLIError) -> BackupFile {
+    package static func read(_ path: String) throws(CLIError) -> BackupFile {
         guard path != "-" else { return BackupFile("standard input", STDIN_FILENO) }
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw failure("cannot read \(path)") }
         return BackupFile(path, descriptor)
     }
 
-    var size: UInt64? {
+    package var size: UInt64? {
         var status: stat = stat()
         return fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? UInt64(status.st_size) : nil
     }
 
     /// An empty file without a name, in `TMPDIR` or else on a disk: `/tmp` is often in memory.
-    static func temporary(named name: String? = nil) throws(CLIError) -> BackupFile {
+    package static func temporary(named name: String? = nil) throws(CLIError) -> BackupFile {
         let chosen: String = getenv("TMPDIR").map { String(cString: $0) } ?? ""
         let disks: [String] = ["/var/tmp", "."]
         let writable: String? = disks.first { (path: String) in access(path, W_OK) == 0 }
@@ -97,21 +98,21 @@ final class BackupFile: ByteSource, ByteSink {
     }
 
     /// Whether both paths lead to one file.
-    static func isSame(_ one: String, _ other: String) -> Bool {
+    package static func isSame(_ one: String, _ other: String) -> Bool {
         var (first, second) = (stat(), stat())
         return stat(one, &first) == 0 && stat(other, &second) == 0 && first.st_dev == second.st_dev
             && first.st_ino == second.st_ino
     }
 
     /// From the beginning on.
-    func rewind() throws(CLIError) {
+    package func rewind() throws(CLIError) {
         guard lseek(descriptor, 0, SEEK_SET) == 0 else {
             throw Self.failure("cannot read \(name) twice; send it through a pipe, to -")
         }
     }
 
     /// So many bytes, fewer only at the end.
-    func read(_ count: Int) throws(CLIError) -> [UInt8] {
+    package func read(_ count: Int) throws(CLIError) -> [UInt8] {
         var code: Int32 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
             while filled < count {

@@ -1,19 +1,22 @@
 import Glibc
+import TorcConsole
 import TorcCrypto
 
 /// The keys of a key file, one on each line. The first encrypts, and all decrypt, so older backups stay readable after a change.
-struct BackupKeys {
-    static let variable: String = "TORC_BACKUP_KEY_FILE"
+package struct BackupKeys {
+    package static let variable: String = "TORC_BACKUP_KEY_FILE"
     /// Of a fingerprint in hexadecimal.
     static let fingerprintBytes: Int = 16
 
-    let path: String
+    package let path: String
     private let secrets: [RingSecret]
 
-    init(_ secret: RingSecret, _ older: [RingSecret] = [], from path: String) { (self.path, secrets) = (path, [secret] + older) }
+    package init(_ secret: RingSecret, _ older: [RingSecret] = [], from path: String) {
+        (self.path, secrets) = (path, [secret] + older)
+    }
 
     /// - Parameter path: empty for that of the variable. The result is nil if that is not set either.
-    init?(file path: String) throws(CLIError) {
+    package init?(file path: String) throws(CLIError) {
         let file: PrivateFile = PrivateFile(path.isEmpty ? getenv(Self.variable).map { String(cString: $0) } ?? "" : path)
         guard !file.path.isEmpty else { return nil }
         let advice: String = "make one with torc secret new FILE"
@@ -30,7 +33,7 @@ struct BackupKeys {
         self.init(first, Array(valid.dropFirst()), from: file.path)
     }
 
-    var fingerprints: [String] { secrets.map(\.fingerprint) }
+    package var fingerprints: [String] { secrets.map(\.fingerprint) }
 
     /// Each file has a key of its own, so the nonces of all can start at zero.
     /// - Returns: nil if the key file lacks that key.
