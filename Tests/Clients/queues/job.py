@@ -6,7 +6,7 @@ import time
 URL = os.environ.get('QUEUE_URL')
 SENTINELS = [(host, int(port)) for host, _, port in (item.partition(':') for item in os.environ.get('QUEUE_SENTINELS', '').split(','))
              if host]
-MASTER_NAME, DATABASE = 'mymaster', 1
+MASTER_NAME, DATABASE = 'mymaster', 0
 SENTINEL_OPTIONS = {'socket_timeout': 0.5, 'socket_connect_timeout': 0.5}
 # After which a job that was taken and not finished is given out again, where a library lets one choose. Longer than any fault.
 REDELIVERY_SECONDS = 15

@@ -5,6 +5,7 @@ import shutil
 import processes
 from processes import HOST, until
 
+from .job import DATABASE
 from .network import Loopback, joined
 from .routes import MASTER_NAME, named_master
 
@@ -44,7 +45,7 @@ class SentinelStore:
     """A master and two replicas, each with a sentinel on its machine. They wait for a silent server as long as Torc does.
     Sentinels are never killed or paused: one that wakes from a pause does nothing for 30 s, which would spoil the next failover."""
 
-    database = 1
+    database = DATABASE
 
     def __init__(self, lines, network=None, program='redis-server'):
         self.network = network or Loopback()

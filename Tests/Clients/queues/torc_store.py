@@ -8,6 +8,7 @@ import processes
 from processes import HOST, Node, Ring, Server, until
 from wire import Link
 
+from .job import DATABASE
 from .network import Loopback, joined
 from .routes import MASTER_NAME, named_master
 
@@ -26,7 +27,8 @@ class Member(Node):
 
     def start(self):
         self.launch([*self.machine.prefix, self.ring.program, '-id', self.name, '-addr', joined(self.address), '-data',
-                     self.machine.disk or 'data', '-sentinel-addr', joined(self.sentinel.address), *self.ring.flags], self.folder)
+                     self.machine.disk or 'data', '-sentinel-addr', joined(self.sentinel.address), *self.ring.flags,
+                     *(['-zone', self.name] if self.ring.has_zones else [])], self.folder)
         return self
 
 
@@ -39,8 +41,8 @@ class Gateway(Node):
 
 
 class RingOnMachines(Ring):
-    def __init__(self, binaries, machines, *flags, sentinel_name=f'{MASTER_NAME}=1'):
-        self.machines = machines
+    def __init__(self, binaries, machines, *flags, sentinel_name=MASTER_NAME, has_zones=False):
+        self.machines, self.has_zones = machines, has_zones
         self.joining = ['-join', ','.join(joined(machine.data_address) for machine in machines)]
         if machines[0].data_address[0] != HOST: self.joining.append('-insecure')
         super().__init__(binaries, len(machines), '-fsync', 'always', '-sentinel-name', sentinel_name, *self.joining, *flags,
@@ -62,11 +64,12 @@ class RingOnMachines(Ring):
 
 
 class TorcStore:
-    """The reference ring: on disk, with default flags. Clients find their node by its Sentinel ports."""
+    """The reference ring: on disk, with default flags. Clients find their node by its Sentinel ports.
+    Each node is a zone of its own, so that `leader-zone` can choose the leader without splitting the ring."""
 
-    def __init__(self, binaries, *flags, network=None, database=1):
+    def __init__(self, binaries, *flags, network=None, database=DATABASE):
         self.network, self.database = network or Loopback(), database
-        self.ring = RingOnMachines(binaries, self.network.machines, *flags)
+        self.ring = RingOnMachines(binaries, self.network.machines, *flags, has_zones=True)
 
     def _named(self): return named_master(self.ring.nodes, [node.sentinel for node in self.ring.nodes])
 
@@ -75,9 +78,9 @@ class TorcStore:
         clients stay where they are, and the next fault would miss them."""
         named = self._named()
         clients = [line.split() for line in named.ask('CLIENT', 'LIST')[1].decode().splitlines()]
-        busiest = max(self.ring.nodes, key=lambda node: sum({'db=1', f'laddr={joined(node.address)}'} <= set(line) for line in clients))
+        busiest = max(self.ring.nodes, key=lambda node: sum(f'laddr={joined(node.address)}' in line for line in clients))
         if busiest is not named:
-            self.ring.order('MOVE', 'db1', busiest.name)
+            self.ring.order('RING', f'leader-zone={busiest.name}')
             until(lambda: self._named() is busiest, 60, f'{busiest.name} is the master')
             self.await_whole()
         return busiest
