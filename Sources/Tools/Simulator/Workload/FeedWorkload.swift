@@ -46,13 +46,14 @@ final class FeedWorkload: SideWorkload {
         (cursor, tables, losses, interval) = (FeedCursor(at: progress), [], [:], nil)
         for slot in world.slots {
             let version: Version = progress.logs.first { $0.position.log.shard == shards[slot] }?.position.version ?? .zero
-            (versions[slot], content[slot]) = (version, records(of: slot, at: version))
+            (versions[slot], content[slot]) = (version, nil)
         }
     }
 
-    /// It checks the answers of the previous poll, since the model learns of a commit only when the node's turn has ended.
+    /// It takes the snapshot and checks the answers of the previous request, since the model learns of a commit only when the node's turn has ended.
     private func poll(_ node: RingNode) {
         guard var current = cursor.take() else { return }
+        for slot in world.slots where content[slot] == nil { content[slot] = records(of: slot, at: versions[slot] ?? .zero) }
         while let chunk = current.next() {
             if world.slots.allSatisfy(isIntact) { check(chunk) }
             // A follower that restarts has only this.
