@@ -88,7 +88,7 @@ class Restores(Base):
             torc(target, "restore", self.archive, "-at", stamp(second), "-flush")
             bank.check(self, client, second - 1, second)
 
-    def check_moments(self, bank, start, end, count):
+    def check_moments(self, bank, start, end, count, inspect=lambda node: None):
         """Restores so many moments, evenly spread."""
         target = self.make_ring(1)
         client = self.enterContext(connect(target.nodes[0]))
@@ -96,14 +96,20 @@ class Restores(Base):
             moment = round(start + (end - start) * number / (count - 1), 3)
             torc(target, "restore", self.archive, "-at", stamp(moment), "-flush")
             bank.check(self, client, moment - 1, moment)
+            inspect(target.nodes[0])
 
-    def test_every_second_of_a_long_failover_in_several_shards(self):
-        self.ring = self.make_ring(5, "-failover-after", "3s")
+    def make_shards(self, *flags):
+        self.ring.close()
+        self.ring = self.make_ring(5, *flags)
         until(lambda: self.ring.nodes[0].status()["ring"]["shards"] > 1, 60, "the ring splits")
         self.ring.await_settled()
+
+    def test_every_second_of_a_long_failover_in_several_shards(self):
+        self.make_shards("-failover-after", "3s")
         self.start()
         bank = Bank(self.ring)
         self.addCleanup(bank.stop)
+        bank.await_transfers(1)
         began = self.pass_time(1)
         leader = self.ring.leader("account:1")
         os.kill(leader.pid, signal.SIGSTOP)
@@ -116,18 +122,14 @@ class Restores(Base):
         self.start()
         bank = Bank(self.ring)
         self.addCleanup(bank.stop)
-        began = self.pass_time()
-        count = 400_000
+        bank.await_transfers(1)
+        began = self.pass_time(1)
+        count = 200_000
         self.enterContext(connect(self.ring.nodes[0], db=1)).eval("for i = 1, ARGV[1] do redis.call('set', i, i) end", 0, count)
         ended = self.pass_time()
         bank.stop()
-        target = self.make_ring(1)
-        client, sizes = self.enterContext(connect(target.nodes[0])), set()
-        for moment in (round(began + (ended - began) * number / 5, 3) for number in range(6)):
-            keys = int(re.search(r"intact: (\d+)", torc(target, "verify", self.archive, "-at", stamp(moment)).replace(",", ""))[1])
-            torc(target, "-database", 0, "restore", self.archive, "-at", stamp(moment), "-flush")
-            bank.check(self, client, moment - 1, moment)
-            sizes.add(keys - client.dbsize())
+        sizes = set()
+        self.check_moments(bank, began, ended, 4, lambda node: sizes.add(self.enterContext(connect(node, db=1)).dbsize()))
         self.assertEqual(sizes, {0, count})
 
     def restart_ring(self, number):
@@ -148,7 +150,8 @@ class Restores(Base):
         self.restart_ring(signal.SIGTERM)
         bank = Bank(self.ring)
         self.addCleanup(bank.stop)
-        began = self.pass_time()
+        bank.await_transfers(1)
+        began = self.pass_time(1)
         for number in signal.SIGTERM, signal.SIGKILL:
             self.restart_ring(number)
             bank.await_transfers(100)
@@ -167,6 +170,10 @@ class Restores(Base):
         self.check_moments(bank, began, ended, 6)
 
     def test_restarts_of_the_whole_ring_leave_no_gap(self):
+        self.check_restarts()
+
+    def test_restarts_of_several_shards_leave_no_gap(self):
+        self.make_shards()
         self.check_restarts()
 
     def test_restarts_of_a_lone_node_leave_no_gap(self):

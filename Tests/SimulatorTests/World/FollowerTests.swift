@@ -23,10 +23,11 @@ final class FollowerTests: XCTestCase {
     }
 
     func test_follower_outlastsPowerCutsOfTheWholeRing_withoutAGap() throws {
-        for (seed, nodes): (UInt64, Int) in [(1, 1), (2, 3), (3, 3), (4, 5)] {
+        for (seed, nodes, layout): (UInt64, Int, FaultKind) in [(1, 1, .shard), (3, 3, .shard), (2, 5, .reshape)] {
             var request = PlanRequest(seed: seed)
-            (request.faults, request.nodes, request.span) = ([.across, .shard, .feed], nodes, .seconds(15))
+            (request.faults, request.nodes, request.span) = ([.across, layout, .feed], nodes, .seconds(15))
             var plan = Plan.made(by: request)
+            plan.settings.replication.backlogBytesMax = Limits.backlogBytesMax
             plan.steps = [3, 9].flatMap {
                 [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)]
             }
