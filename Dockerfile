@@ -26,9 +26,7 @@ COPY scripts/setup scripts/
 RUN scripts/setup build
 # .dockerignore lists what this copies.
 COPY . .
-RUN swift build -c release --static-swift-stdlib --product torc-node && \
-    swift build -c release --static-swift-stdlib --product torc && \
-    install -s .build/release/torc-node .build/release/torc /usr/local/bin/
+RUN scripts/build && install -s .build/release/torc-node .build/release/torc /usr/local/bin/
 
 FROM base
 COPY --from=build /usr/local/bin/torc-node /usr/local/bin/torc /usr/local/bin/

@@ -71,7 +71,7 @@ def missing():
     """What is not there of what nothing can be measured without."""
     for program in ('torc-node', 'torc', 'torc-sim'):
         if not os.access(os.path.join(settings.binaries, program), os.X_OK):
-            return f'{program} in {settings.binaries} (swift build -c release --static-swift-stdlib, or -bin DIR)'
+            return f'{program} in {settings.binaries} (scripts/build -c release --static-swift-stdlib, or -bin DIR)'
     for tool in ('redis-server', 'redis-benchmark'):
         if not shutil.which(tool): return f'{tool} (scripts/setup bench installs it)'
     return None

@@ -30,7 +30,7 @@ def run_local(name: str, scenario: Local, arguments: list[str]) -> None:
     if options.help: return parser.print_help()
     for program in ('torc-node', 'torc'):
         if not os.access(os.path.join(options.bin, program), os.X_OK):
-            parser.error(f'there is no {program} in {options.bin}: run swift build -c release --static-swift-stdlib, or give -bin DIR')
+            parser.error(f'there is no {program} in {options.bin}: run scripts/build, or give -bin DIR')
     settings.binaries, settings.short = options.bin, options.short
     harness.handle_signals()
     try: module.run(options)
