@@ -1,5 +1,7 @@
+import TorcBase
 import TorcConnections
 import TorcModel
+import TorcProtocol
 import TorcRedis
 
 /// One client's commands and scripts for one slot. Pipelined commands are sent together, so they share a log entry, and a page
@@ -53,6 +55,24 @@ final class CommandSeries: RedisJob {
         let level: Consistency =
             mayWait ? conversation.levelOfLeader : conversation.chooseLevel(for: &procedure, in: slot, isOnStrings: isOnStrings)
         conversation.submit(.procedure(procedure), [], slot, level, sequence)
+    }
+
+    /// - Returns: how many commands have replies.
+    func write(_ reply: ProcedureReply, to writer: inout RESPWriter, at redis: RedisNode) -> Int {
+        var (reply, count): (ProcedureReply, Int) = (reply, 0)
+        writer.output.bytes.reserveCapacity(min(reply.bytes.count, Limits.largeValueBytes))
+        while let bytes = reply.next(publish: { redis.publishUnheard($0) }) {
+            if bytes.first == UInt8(ascii: "-") {
+                redis.counters.fail(bytes, place: isJob ? nil : commandPlace)
+            }
+            if let fault = timeoutFault.take() {
+                writer.refuse(fault)
+            } else {
+                writer.output.append(slice: bytes)
+            }
+            count += 1
+        }
+        return count
     }
 
     /// Removes the first `count` commands, which have been answered.

@@ -168,7 +168,7 @@ extension RedisConversation {
             writer.nullArray()
         } else if let reply = outcome.procedureReply, !reply.bytes.isEmpty || count > 1 {
             writer.output = pieces
-            count = write(reply, of: series, to: &writer)
+            count = series.write(reply, to: &writer, at: redis)
         } else {
             let fault = RedisFault(ofProcedure: outcome)
             if fault.isRetryable, series.commandsLeft.count == 1, !series.isMuted {
@@ -185,23 +185,5 @@ extension RedisConversation {
         // The rest goes in a later step: its replies may be long, and the client may not be reading.
         (job, nextJob) = (nil, series.pass(count) ? series : nil)
         if nextJob != nil { clients.connection(at: place)?.goOnSoon() }
-    }
-
-    /// - Returns: how many commands have replies.
-    private func write(_ reply: ProcedureReply, of series: CommandSeries, to writer: inout RESPWriter) -> Int {
-        var (reply, count) = (reply, 0)
-        writer.output.bytes.reserveCapacity(min(reply.bytes.count, Limits.largeValueBytes))
-        while let bytes = reply.next(publish: { redis.publishUnheard($0) }) {
-            if bytes.first == UInt8(ascii: "-") {
-                redis.counters.fail(bytes, place: series.isJob ? nil : series.commandPlace)
-            }
-            if let fault = series.timeoutFault.take() {
-                writer.refuse(fault)
-            } else {
-                writer.output.append(slice: bytes)
-            }
-            count += 1
-        }
-        return count
     }
 }
