@@ -15,7 +15,7 @@ final class OpenSplit {
     let version: RESPVersion
     let isMuted: Bool
     fileprivate let lastSequence: UInt64
-    /// Whether a `SplitJob` sends the parts.
+    /// Whether a `SplitJob` sends the parts, because they are many or must wait for reads.
     fileprivate let isInRounds: Bool
     weak var job: SplitJob?
 
@@ -25,7 +25,9 @@ final class OpenSplit {
         version = conversation.session.version
         isMuted = conversation.session.muting != .none
         lastSequence = conversation.answers.tail + UInt64(split.parts.count - 1)
-        isInRounds = split.keyCount > SplitJob.keysPerRound || split.command.size > SplitJob.bytesPerRound
+        isInRounds =
+            split.keyCount > SplitJob.keysPerRound || split.command.size > SplitJob.bytesPerRound
+            || conversation.reads.holds(split.command, in: split.database, behind: conversation.answers.sequences)
     }
 
     var retryableFault: RedisFault? { transaction == nil && !isMuted ? reply.retryableFault : nil }

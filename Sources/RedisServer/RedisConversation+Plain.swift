@@ -29,8 +29,8 @@ extension RedisConversation {
         var writer = RESPWriter(session.version, output: answers.lendOutput())
         counts.all = ahead.hand(
             to: clients, fromRESP: reader, gets: session.levelOfPlain(isWrite: false),
-            writes: session.levelOfPlain(isWrite: true),
-            token: ClientToken(place: place, sequence: answers.tail).rawValue
+            writes: session.levelOfPlain(isWrite: true), token: ClientToken(place: place, sequence: answers.tail).rawValue,
+            admit: { reads.admit($0, behind: answers.sequences) }
         ) { request, reception in
             if isFree {
                 if case .answered(let answer) = reception {
@@ -45,11 +45,13 @@ extension RedisConversation {
             case .answered(let answer):
                 answers.appendAnswer { Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) } }
             case .unconfirmed(let answer):
+                reads.note(request, behind: answers.sequences)
                 found = answers.append(open(request), behind: found) {
                     Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) }
                 }
             case .underWay:
                 counts.note(request.kind)
+                reads.note(request, behind: answers.sequences)
                 _ = answers.append(open(request))
                 return answers.count < openMax
             }

@@ -48,6 +48,7 @@ extension RedisConversation {
                 if answers.isEmpty { scriptBytesUnderWay = 0 }
                 while reader.showWords(behind: size, add) {}
                 guard count > 0, !isSeries() else { return false }
+                count = reads.admit(UnsafeBufferPointer(rebasing: requests[..<count]), behind: answers.sequences)
                 return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(found), openMax: openMax)
             }
         }
@@ -110,6 +111,7 @@ extension RedisConversation {
                 answers.appendTaken { $0.append(reply.resp) }
             } else {
                 firstOpen = firstOpen ?? size
+                reads.note(request, behind: answers.sequences)
                 _ = answers.append(.command(request.slot, place: UInt16(commandPlace), publishes: command.script != nil))
                 if command.isWrite { writesEnd = answers.tail }
             }

@@ -40,6 +40,7 @@ final class RedisConversation: Conversation {
     let reader = RESPReader()
     var ahead = LookAhead()
     var answers: AnswerQueue<Open>
+    let reads: OpenReads = OpenReads()
     /// The pieces of long replies received so far, by sequence, and their total size.
     private var pieces: [UInt64: Output] = [:]
     private var pieceBytes = 0
@@ -103,7 +104,7 @@ final class RedisConversation: Conversation {
     func followLayout() {
         (session.layout, session.isOfCluster) = (clients.layout, redis.redirects)
         ahead.removeAll()
-        ahead.database = session.database
+        (ahead.database, reads.comparesSlots) = (session.database, !session.hasOneLog)
         // What is under way was sent by the rules of the other layout.
         if !answers.isEmpty, job == nil, nextJob == nil { nextJob = Barrier() }
         if seen != nil { followSession() }

@@ -173,6 +173,23 @@ class Setting(OnSharedRing):
 
 @unittest.skipUnless(targets.is_torc(), 'about Torc')
 class UnderFaults(unittest.TestCase):
+    def test_a_read_never_sees_the_write_behind_it_when_the_leader_dies(self):
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3, '-fsync', 'everysec', storage='rocksdb')))
+
+        def count(link, name):
+            replies = pipeline(link, [(command, f'{name}:{key}') for key in KEYS for command in ('get', 'incr')])
+            for before, after in zip(replies[::2], replies[1::2], strict=True):
+                if before.startswith(b'$') and after.startswith(b':'): self.assertEqual(number(before) + 1, number(after))
+
+        for _ in range(settings.amount(3, 10)):
+            leader = ring.leader('any')
+            links = [self.enterContext(contextlib.closing(Link(node.address))) for node in ring.nodes * 4 if node is not leader]
+            with repeating(*[lambda link=link, name=name: count(link, name) for name, link in enumerate(links)]) as await_rounds:
+                await_rounds(10)
+                leader.end()
+                await_rounds(10)
+            bring_back(ring, leader)
+
     def test_pipelines_are_whole_and_done_once_while_nodes_are_killed_and_paused(self):
         ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 5, '-fsync', 'everysec', storage='rocksdb')))
         acknowledged, in_doubt = [], []

@@ -53,6 +53,7 @@ package struct AnswerQueue<Request> {
     package var count: Int { Int(tail - head) }
     /// The sequence of the first of them.
     package var oldest: UInt64 { head }
+    package var sequences: Range<UInt64> { head..<tail }
     package var isEmpty: Bool { head == tail }
     package var hasOutput: Bool { !output.isEmpty }
     /// Bytes of all answers here.

@@ -54,16 +54,17 @@ package struct LookAhead {
     /// - Parameters:
     ///   - gets: the consistency level of GETs, as `writes` is that of writes.
     ///   - token: the first command's token. The others follow consecutively.
+    ///   - admit: says how many of them may be submitted now.
     ///   - hear: gets the state of each command, and returns whether to continue.
     /// - Returns: how many were submitted.
     mutating func hand(
         to clients: Clients, from reader: some PlainCommandReader, gets: Consistency, writes: Consistency, token: UInt64,
-        showsVersions: Bool = true, _ hear: (RequestView, Reception) -> Bool
+        showsVersions: Bool = true, admit: (UnsafeBufferPointer<RequestView>) -> Int, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
         var count = 0
         withViews(in: reader, gets: gets, writes: writes, showsVersions: showsVersions) { requests in
             if isFresh, requests.count > 1 { clients.prefetch(requests) }
-            count = clients.submitInPlace(requests, token: token, hear)
+            count = clients.submitInPlace(UnsafeBufferPointer(rebasing: requests[..<admit(requests)]), token: token, hear)
         }
         next += count
         return count
@@ -163,8 +164,8 @@ extension LookAhead {
 
     package mutating func hand(
         to clients: Clients, fromRESP reader: RESPReader, gets: Consistency, writes: Consistency, token: UInt64,
-        _ hear: (RequestView, Reception) -> Bool
+        admit: (UnsafeBufferPointer<RequestView>) -> Int, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
-        hand(to: clients, from: reader, gets: gets, writes: writes, token: token, showsVersions: false, hear)
+        hand(to: clients, from: reader, gets: gets, writes: writes, token: token, showsVersions: false, admit: admit, hear)
     }
 }

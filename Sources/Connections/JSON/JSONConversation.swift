@@ -15,7 +15,8 @@ final class JSONConversation: Conversation {
     private var plain = LookAhead()
     private var ahead = JSONLookAhead()
     private var answers: AnswerQueue<JSONRequest>
-    /// The sequence of a command that may block or use several slots. Later requests wait for its answer.
+    private let reads: OpenReads = OpenReads()
+    /// The sequence of a command that may block or use several slots, or of a write that `reads` holds. Later requests wait for its answer.
     private var waiter: UInt64?
     /// Sends that command, if it has to wait until all before it are answered.
     private var sendWaiter: (() -> Void)?
@@ -112,7 +113,8 @@ final class JSONConversation: Conversation {
         var output = answers.lendOutput()
         let count = plain.hand(
             to: clients, from: reader, gets: .quorum, writes: .quorum,
-            token: ClientToken(place: place, sequence: answers.tail).rawValue
+            token: ClientToken(place: place, sequence: answers.tail).rawValue,
+            admit: { reads.admit($0, behind: answers.sequences) }
         ) { request, reception in
             if isFree {
                 if case .answered(let answer) = reception {
@@ -127,10 +129,12 @@ final class JSONConversation: Conversation {
             case .answered(let answer):
                 answers.appendAnswer { writer.write(answer, key: request.key, into: &$0.bytes) }
             case .unconfirmed(let answer):
+                reads.note(request, behind: answers.sequences)
                 found = answers.append(JSONRequest(request), behind: found) {
                     writer.write(answer, key: request.key, into: &$0.bytes)
                 }
             case .underWay:
+                reads.note(request, behind: answers.sequences)
                 _ = answers.append(JSONRequest(request))
                 return answers.count < openMax
             }
@@ -138,13 +142,14 @@ final class JSONConversation: Conversation {
         }
         if isFree { answers.pass(direct) }
         answers.takeBack(output)
-        if let last = plain.lastTaken { reader.skip(last.command) }
+        if count > 0, let last = plain.lastTaken { reader.skip(last.command) }
         return count > 0
     }
 
     private func submit(_ request: JSONRequest, _ slot: Slot) {
         if let rights = plain.rights, isDenied(request, by: rights) { return }
         if case .command(let words) = request.kind { return submit(words, of: request) }
+        let open: Range<UInt64> = answers.sequences
         let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
         switch request.kind {
         case .command: break
@@ -153,7 +158,10 @@ final class JSONConversation: Conversation {
             let name = request.database.name(of: request.key)
             let question: Operation = operation.question(about: name, of: request.database, in: slot, seen: request.seenInSlot)
             let own: RequestName? = request.name.map(ownName)
-            guard case .batch = operation, request.database == .zero, !operation.isOf(slot) else {
+            let spansSlots: Bool =
+                if case .batch = operation { request.database == .zero && !operation.isOf(slot) } else { false }
+            reads.note(question, key: name, in: slot, behind: open)
+            guard spansSlots || reads.holds(question, key: name, in: slot, behind: open) else {
                 return clients.submit(question, key: name, slot: slot, consistency: request.consistency, name: own, token: token)
             }
             sendAlone { [unowned clients] in
@@ -174,6 +182,7 @@ final class JSONConversation: Conversation {
             var request = request
             // The key gives the slot under which the client tracks the versions it has seen.
             request.key = command.key ?? []
+            let open: Range<UInt64> = answers.sequences
             let sequence = answers.append(request)
             let send: () -> Void = { [unowned self, request] in
                 clients.submit(
@@ -181,7 +190,12 @@ final class JSONConversation: Conversation {
                     token: ClientToken(place: place, sequence: sequence).rawValue)
             }
             let mayHideKeys: Bool = command.database == .zero && (command.info.usesFunctions || command.info.hasHiddenKeys)
-            if command.spansSlots || mayHideKeys { return sendAlone(send) }
+            if command.spansSlots || mayHideKeys || reads.holds(words, in: command.database, behind: open) {
+                return sendAlone(send)
+            }
+            if !command.isWrite, let slot = command.slot {
+                reads.note(.procedure(command.procedure), key: [], in: slot, behind: open)
+            }
             if command.mayWait || command.info.usesFunctions { waiter = sequence }
             send()
         } catch {
@@ -189,7 +203,7 @@ final class JSONConversation: Conversation {
         }
     }
 
-    /// Only requests of one slot keep their order by themselves. So the latest request, which may use several, runs alone.
+    /// Runs the latest request after all earlier ones, and before all later ones. Only requests of one slot keep their order by themselves.
     private func sendAlone(_ send: @escaping () -> Void) {
         (waiter, sendWaiter) = (answers.tail - 1, send)
         sendWaiterIfFirst()

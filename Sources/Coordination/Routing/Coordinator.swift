@@ -9,6 +9,7 @@ import TorcWire
 /// Invariant: a write keeps its request id through all retries, so it takes effect at most once. During a failover, clients see a delay.
 ///
 /// Invariant: a shard's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
+/// A resent read runs again, perhaps after later writes, so connections hold back those that it could see (`OpenReads`).
 ///
 /// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
 /// moment every write with a client's id counts as a retry.
@@ -55,8 +56,6 @@ package final class Coordinator: LocalCoordinator {
     private var wasOneShard: Bool = false
     /// Called when the ring has become one shard, or several.
     package var onShapeChange: () -> Void = {}
-    /// Tells the simulator the token of a request that is sent again, although an earlier attempt may have run.
-    package var onResend: ((UInt64) -> Void)?
     var calls = SampledTimes<UInt64>()
     /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
@@ -247,7 +246,6 @@ package final class Coordinator: LocalCoordinator {
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
             consistency: request.consistency, key: request.key, operation: request.operation, lane: request.lane)
-        if message.isResend { onResend?(request.token) }
         request.target = server
         request.firstEpoch = message.firstEpoch
         request.openSends += 1

@@ -198,6 +198,7 @@ package enum Defect: String, CaseIterable, Sendable {
     // The order of a connection
     case passOpenRequests = "pass-open-requests"
     case trustScripts = "trust-scripts"
+    case writePastOpenReads = "write-past-open-reads"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

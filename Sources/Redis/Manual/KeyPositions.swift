@@ -60,8 +60,7 @@ package struct KeyPositions: Sendable {
     package func words(of command: RESPCommand) -> Range<Int> {
         guard first < command.count else { return 0..<0 }
         switch search {
-        case .fixed:
-            return first..<max(first, min((last < 0 ? command.count : first) + last + 1, command.count))
+        case .fixed: return fixedWords(among: command.count)
         case .counted:
             guard let count = command.slice(first).integer, (0...Int64((command.count - first - 1) / step)).contains(count) else {
                 return 0..<0
@@ -78,6 +77,8 @@ package struct KeyPositions: Sendable {
         case .patterns: return 0..<0
         }
     }
+
+    func fixedWords(among count: Int) -> Range<Int> { first..<max(first, min((last < 0 ? count : first) + last + 1, count)) }
 
     /// A key or pattern that reads like the keyword is not taken for it.
     private func word(behindLast keyword: String, of command: RESPCommand) -> Range<Int> {

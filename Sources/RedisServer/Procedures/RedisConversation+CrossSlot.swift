@@ -61,6 +61,7 @@ extension RedisConversation {
 
     /// A script shows only by running whether it keeps to its slot. It is trusted to once it has done so, until it does not.
     func mustRunAlone(_ prepared: PreparedProcedure, in slot: Slot) -> Bool {
+        if reads.holds(.procedure(prepared.procedure), key: [], in: slot, behind: answers.sequences) { return true }
         // A transaction may SELECT another database.
         if isStrict, slot != order.openSlot || !prepared.procedure.scripts.isEmpty { return true }
         guard !redis.redirects, !session.hasOneLog else { return false }

@@ -64,9 +64,10 @@ extension RedisConversation {
     /// Sends a command on strings together with the rest of its pipeline, as one procedure.
     /// - Returns: false if they are no burst, and nothing was done.
     func sendBurst(from command: RESPCommand, _ info: CommandInfo, to slot: Slot) -> Bool {
-        guard mayBeBurst, mayGather, info.isForSeries, command.size < Limits.largeValueBytes else { return false }
+        let wasHeld: Bool = HeldWrite.isResuming(in: self)
+        guard mayBeBurst || wasHeld, mayGather, info.isForSeries, command.size < Limits.largeValueBytes else { return false }
         let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
-        gather(into: series) { count, isAll in count >= Self.seriesCountMin && isAll }
+        gather(into: series) { count, isAll in wasHeld || count >= Self.seriesCountMin && isAll }
         guard series.procedure.commands.count > 1 else { return false }
         job = series
         series.begin(self)
@@ -115,7 +116,7 @@ extension RedisConversation {
                 repeatedBytes < Self.scriptBytesUnderWayMax,
                 let info = CommandTable.find(command),
                 info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
-                fits(command, info, in: series),
+                fits(command, info, in: series), !HeldWrite.mustWait(command, of: self),
                 session.rights?.denial(of: command, at: info.place, in: session.database) == nil
             else { return false }
             var script: Script?

@@ -341,11 +341,9 @@ final class RetryTests: XCTestCase {
         XCTAssertEqual(number(try answer(.add(1), at: sleeper, as: named(2))), Int64(sum) + 1)
     }
 
-    /// The manual names this exception to a pipeline's order, and the simulator allows it only for what `onResend` reports.
-    func test_pipelinedRead_whoseAnswerIsLost_isResentAndSeesTheWriteBehindIt() throws {
+    /// This is why a connection holds such a write back (`OpenReads`).
+    func test_read_whoseAnswerIsLost_isResentAndSeesALaterWrite() throws {
         let (leader, host) = (try primary(), try others()[0])
-        var resent: [UInt64] = []
-        host.node?.coordinator.onResend = { resent.append($0) }
         _ = try answer(.add(1), at: host)
         nodes.intercept = {
             switch $0 {
@@ -355,11 +353,9 @@ final class RetryTests: XCTestCase {
         }
         let (read, write) = (submit(.get, at: host), submit(.add(1), at: host))
         XCTAssertTrue(nodes.run(until: { leader.store.table(of: self.slot)[self.key]?.value == Array("2".utf8) }))
-        XCTAssertEqual(resent, [])
         nodes.intercept = { _ in false }
         nodes.turn(host) { $0.coordinator.onSessionClosed(with: leader.id) }
         XCTAssertTrue(nodes.run(until: { self.outcome(read) != nil && self.outcome(write) != nil }))
-        XCTAssertEqual(resent, [read, write])
         XCTAssertEqual(number(outcome(write)), 2)
         guard case .found(let entry) = outcome(read) else { return XCTFail("\(String(describing: outcome(read)))") }
         XCTAssertEqual(entry.value, Array("2".utf8))

@@ -6,20 +6,17 @@ package struct SkippedChecks: Equatable, Sendable {
     package var corruptionReports = 0
     /// Answers, commits and histories of slots in which an operator accepted the loss of committed writes.
     package var afterLoss = 0
-    /// Resent reads of a pipeline, which need not come before the commands behind them.
-    package var resentReads: Int = 0
 
-    package var total: Int { corruptReads + corruptionReports + afterLoss + resentReads }
+    package var total: Int { corruptReads + corruptionReports + afterLoss }
 
     package var words: String {
         "\(total) checks skipped: \(corruptReads) reads of rotten entries, \(corruptionReports) reports of them, "
-            + "\(afterLoss) after accepted losses, \(resentReads) orders of resent reads"
+            + "\(afterLoss) after accepted losses"
     }
 
     static func += (sum: inout SkippedChecks, more: SkippedChecks) {
         sum.corruptReads += more.corruptReads
         sum.corruptionReports += more.corruptionReports
         sum.afterLoss += more.afterLoss
-        sum.resentReads += more.resentReads
     }
 }

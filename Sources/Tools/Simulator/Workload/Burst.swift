@@ -29,7 +29,8 @@ struct Burst {
         missing -= 1
     }
 
-    /// - Parameter wasQuiet: whether each request went once: else a read may show what was sent behind it as well.
+    /// - Parameter wasQuiet: whether each request went once: else a read may show what was sent behind it, since a burst
+    ///   goes to the coordinator without `OpenReads`.
     /// - Returns: what is wrong; nil: nothing.
     func problem(wasQuiet: Bool) -> String? {
         var most = -1

@@ -113,9 +113,14 @@ final class CrossSlotWorkload: SideWorkload {
     }
 
     /// Each names the keys of one slot.
-    func beginStepOfPipeline(using random: inout Random) -> Step {
-        let (key, kind): (Int, Int) = (Int.random(in: 0..<Self.keyCount, using: &random), Int.random(in: 0..<5, using: &random))
-        return kind == 0 ? beginScript(from: key) : beginObserving([key], appends: kind % 2)
+    func beginStepsOfPipeline(using random: inout Random) -> [Step] {
+        // Only commands of one slot are open together, so every third pipeline keeps to the two keys of one.
+        let slot: Int? = random.chance(permille: 333) ? Int.random(in: 0..<4, using: &random) : nil
+        let keys: [Int] = slot.map { [$0, $0 + 4] } ?? Array(0..<Self.keyCount)
+        return (0..<Int.random(in: 2...8, using: &random)).map { _ in
+            let (key, kind): (Int, Int) = (keys.randomElement(using: &random) ?? 0, Int.random(in: 0..<5, using: &random))
+            return kind == 0 ? beginScript(from: key) : beginObserving([key], appends: kind % 2)
+        }
     }
 
     private static func text(of number: Int) -> String {

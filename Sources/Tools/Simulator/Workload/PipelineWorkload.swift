@@ -4,25 +4,23 @@ import TorcModel
 import TorcRedis
 
 /// One connection after another that sends a pipeline over the keys of `CrossSlotWorkload`, to one node and under the server's own
-/// `OrderGate`. The history orders each command after those before it in its pipeline, except after a resent read, which may
-/// see the writes behind it (docs/design/consistency.md#pipelines).
+/// `OrderGate` and `OpenReads`. The history orders each command after those before it in its pipeline.
 final class PipelineWorkload: SideWorkload {
     private struct Command {
         let step: CrossSlotWorkload.Step
         var outcome: Outcome??
-        /// Nil unless it was sent by itself.
-        var token: UInt64?
-        /// True for a read that was resent after a later write had been submitted.
-        var maySeeLaterWrites: Bool = false
     }
 
     private unowned let crossSlot: CrossSlotWorkload
     private var gate: OrderGate = OrderGate()
+    private var reads: OpenReads = OpenReads()
     private var commands: [Command] = []
     private var sentCount: Int = 0
     private var openCount: Int = 0
     private var node: SimulatedNode?
     private var isTaking: Bool = false
+    /// The time of the plan's last broken connection.
+    private var breaksEnd: Instant = .zero
 
     init(_ world: World, beside crossSlot: CrossSlotWorkload) {
         self.crossSlot = crossSlot
@@ -30,16 +28,21 @@ final class PipelineWorkload: SideWorkload {
     }
 
     func start() {
+        let lastBreak: Step? = world.plan.steps.last { if case .breakConnection = $0.fault { true } else { false } }
+        breaksEnd = world.now + min(lastBreak?.at ?? .zero, world.plan.span)
+        sendPipeline()
+    }
+
+    private func sendPipeline() {
         world.schedule(after: clients.random.duration(in: .zero ... .milliseconds(300))) { [unowned self] in
             guard !clients.isStopped else { return }
-            guard let chosen = world.servingNodes.randomElement(using: &clients.random) else { return start() }
-            (node, gate, sentCount) = (chosen, OrderGate(), 0)
+            guard let chosen = world.servingNodes.randomElement(using: &clients.random) else { return sendPipeline() }
+            (node, gate, reads, sentCount) = (chosen, OrderGate(), OpenReads(), 0)
+            reads.comparesSlots = true
             #if DEFECTS
-                gate.defect = world.settings.replication.defect
+                (gate.defect, reads.defect) = (world.settings.replication.defect, world.settings.replication.defect)
             #endif
-            commands = (0..<Int.random(in: 2...8, using: &clients.random)).map { _ in
-                Command(step: crossSlot.beginStepOfPipeline(using: &clients.random))
-            }
+            commands = crossSlot.beginStepsOfPipeline(using: &clients.random).map { Command(step: $0) }
             takeCommands()
         }
     }
@@ -56,6 +59,7 @@ final class PipelineWorkload: SideWorkload {
                 to: next.slot, isScript: !next.procedure.scripts.isEmpty, hasOpenRequests: openCount > 0, mayBundle: mayBundle)
             {
             case .wait: return
+            case .send where reads.holds(.procedure(next.procedure), key: [], in: next.slot, behind: openSequences): return
             case .send: sendNext()
             case .bundle(let unitsMax): return sendBundle(unitsMax: unitsMax)
             }
@@ -63,11 +67,20 @@ final class PipelineWorkload: SideWorkload {
         if openCount == 0 { finish() }
     }
 
+    private var openSequences: Range<UInt64> {
+        UInt64(commands[..<sentCount].firstIndex { $0.outcome == nil } ?? sentCount)..<UInt64(sentCount)
+    }
+
     private func sendNext() {
         let (index, step): (Int, CrossSlotWorkload.Step) = (sentCount, commands[sentCount].step)
+        reads.note(.procedure(step.procedure), key: [], in: step.slot, behind: openSequences)
         (sentCount, openCount) = (sentCount + 1, openCount + 1)
-        clients.send(atOnceTo: node) { [unowned self] coordinator, token in
-            commands[index].token = token
+        if !step.procedure.isWrite, let next = commands.dropFirst(sentCount).first?.step, next.procedure.isWrite,
+            next.slot == step.slot
+        {
+            breakLink(toLeaderOf: step.slot)
+        }
+        clients.send(atOnceTo: node) { coordinator, token in
             coordinator.submit(.procedure(step.procedure), key: [], slot: step.slot, consistency: .quorum, token: token)
         } hear: { [unowned self] in
             (commands[index].outcome, openCount) = (.some($0), openCount - 1)
@@ -75,11 +88,13 @@ final class PipelineWorkload: SideWorkload {
         }
     }
 
-    func onResend(_ token: UInt64) {
-        guard let index = commands.firstIndex(where: { $0.token == token }), !commands[index].step.procedure.isWrite,
-            commands[index...].contains(where: { $0.token != nil && $0.step.procedure.isWrite })
+    /// The plan's own breaks hardly ever lose the answer to a read that has a write behind it, so one is aimed at that moment.
+    private func breakLink(toLeaderOf slot: Slot) {
+        guard let node, let leader = world.servingNodes.first(where: { $0.process?.replicator.replica(slot).leadership != nil }),
+            leader !== node, case let delay = clients.random.duration(in: .zero...world.settings.latency.upperBound * 2),
+            world.now + delay < breaksEnd
         else { return }
-        commands[index].maySeeLaterWrites = true
+        world.schedule(after: delay) { [unowned world] in world.perform(.breakConnection(node.number, leader.number)) }
     }
 
     /// Nothing else is taken up until it is answered.
@@ -118,8 +133,8 @@ final class PipelineWorkload: SideWorkload {
         var previous: Int?
         for command in exchange(&commands, with: [])
         where crossSlot.end(command.step, with: command.outcome ?? nil, after: previous) {
-            if command.maySeeLaterWrites { world.skip(\.resentReads) } else { previous = command.step.number }
+            previous = command.step.number
         }
-        start()
+        sendPipeline()
     }
 }

@@ -192,7 +192,6 @@ package final class SimulatedNode {
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
         process.service.executor.runner = makeRunner()
         process.coordinator.provisional.onRelease = { [unowned self] in world.checks.noteRelease(through: $0) }
-        process.coordinator.onResend = { [unowned self] in world.pipelines?.onResend($0) }
         process.coordinator.onShapeChange = { [unowned self, unowned process] in
             if !process.service.isOneShard { splitAt = world.now }
         }
