@@ -24,7 +24,7 @@ final class PipelineWorkload: SideWorkload {
 
     init(_ world: World, beside crossSlot: CrossSlotWorkload) {
         self.crossSlot = crossSlot
-        super.init(world, number: 46)
+        super.init(world, number: 49)
     }
 
     func start() {
