@@ -8,7 +8,8 @@ import Synchronization
 ///
 /// Invariants:
 /// - What a node still writes once its disk is short has room: half of the reserve is only for deletes and the node's own work.
-/// - A copy stops while a merge still fits. Otherwise the deletes that it has brought would never free their space.
+/// - The largest merge has room beside the reserve (`RocksDatabase.mergeSpaceBytes`), even after a copy has taken its half. Otherwise
+///   a merge would fill the disk, or the deletes that the copy has brought would never free their space.
 ///
 /// A look comes late where processors are few, so what has been written since the last one counts too (`take`).
 final class DiskRoom: Sendable {
@@ -22,9 +23,6 @@ final class DiskRoom: Sendable {
     static let reserveMax = 1 << 30
 
     private static func reserve(ofDisk bytes: UInt64) -> Int { min(Int(clamping: bytes / 6), reserveMax) }
-
-    /// How much one merge may write. It is well below the half of the reserve at which copies stop.
-    static func mergeBytes(ofDisk bytes: UInt64 = .max) -> Int { reserve(ofDisk: bytes) / 3 }
 
     private let path: String
     private let state = Atomic(State.ample)

@@ -20,8 +20,9 @@ final class DiskRoomTests: XCTestCase {
         let chunk = 1 << 20
         for total: UInt64 in [512 << 20, 8 << 30, 1 << 40] {
             let room = DiskRoom(path: "/tmp")
-            var free = min(Int(total / 6), DiskRoom.reserveMax) - 1
-            room.note(free: free, of: total, waiting: 0)
+            let merge = DiskTuning(diskBytes: total).rocks.deepMergeBytesMax
+            var free = min(Int(total / 6), DiskRoom.reserveMax) + merge - 1
+            room.note(free: free, of: total, waiting: merge)
             XCTAssertTrue(room.isShort)
             XCTAssertFalse(room.isNearlyFull)
             while !room.isNearlyFull, free > 0 {
@@ -29,7 +30,7 @@ final class DiskRoomTests: XCTestCase {
                 // In the log, and in a table file.
                 free -= 2 * chunk
             }
-            XCTAssertGreaterThan(free, DiskTuning(diskBytes: total).rocks.mergedBytesMax + 4 * chunk, "a disk of \(total) bytes")
+            XCTAssertGreaterThan(free, merge + 4 * chunk, "a disk of \(total) bytes")
         }
     }
 }

@@ -6,8 +6,8 @@ import TorcStorage
 /// What one node can find out about itself for `torc doctor`. It includes all of the node's warnings in STATUS.
 struct Checkup {
     private static let slowSyncMicroseconds: UInt64 = 20_000
-    /// A node takes no more data at about 1 GiB.
-    private static let freeBytesMin: UInt64 = 2 << 30
+    /// A node takes no more data at about 1 GiB, or 2.4 GiB once it has much.
+    private static let freeBytesMin: UInt64 = 3 << 30
     private static let certificateDaysMin: Int64 = 30
     /// Gossip packets that may go unanswered before UDP counts as blocked.
     private static let unansweredPacketsMax: Int = 5

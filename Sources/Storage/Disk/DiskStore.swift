@@ -120,9 +120,7 @@ package final class DiskStore: Store {
             canWriteDirectly: { log.canWriteDirectly }, wake: wake)
         let room = DiskRoom(path: path)
         let tidier = Tidier(tuning.rocks.tidying) { removals in
-            // A merge that fills the disk would end the node.
-            guard room.fits(min(database.dataBytes, tuning.rocks.mergedBytesMax)) else { return false }
-            return (try? database.tidy(removals: removals, isUrgent: room.isShort)) ?? true
+            (try? database.tidy(removals: removals, isUrgent: room.isShort, fits: room.fits)) ?? true
         }
         let writeBack = WriteBack(
             log, stored: opening.stored, last: opening.last, bytes: opening.redo.bytes, room: room, tuning: tuning)

@@ -59,7 +59,7 @@ extension DiskTuning {
         flushBytes = part(32, of: flushBytes)
         rocks.writeBufferBytes = part(64, of: rocks.writeBufferBytes)
         rocks.tableBytes = part(256, of: rocks.tableBytes)
-        rocks.mergedBytesMax = max(DiskRoom.mergeBytes(ofDisk: diskBytes), 1 << 20)
+        rocks.mergedBytesMax = part(48, of: rocks.mergedBytesMax)
         // A burst would otherwise fill the disk with log, and be refused although the data fits.
         limitUnreadLog(to: Int(clamping: diskBytes / 8))
     }

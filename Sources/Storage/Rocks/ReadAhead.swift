@@ -3,6 +3,8 @@ import TorcStore
 
 /// The records of a family, in key order, read on a thread of its own while who takes them is busy with those before: a
 /// start lasts as long as the slower of both, not as long as both.
+///
+/// It is no snapshot. A scan keeps the table files with which it began on the disk, so a new scan takes over when they have changed.
 final class ReadAhead: Sendable {
     private static let pieceBytes = 256 << 10
     private static let piecesMax = 4
@@ -97,14 +99,20 @@ final class ReadAhead: Sendable {
         var piece = Self.newPiece()
         var problem: RocksError?
         do throws(RocksError) {
-            try database.scan(family, from: [], to: end) { record in
-                Self.append(record, to: &piece)
-                guard piece.count >= Self.pieceBytes else { return true }
-                defer {
-                    piece = Self.newPiece()
-                    onPiece()
+            var next: [UInt8]? = []
+            while let start = next.take() {
+                let files: UInt64 = filesVersion
+                try database.scan(family, from: start, to: end) { record in
+                    Self.append(record, to: &piece)
+                    guard piece.count >= Self.pieceBytes else { return true }
+                    defer {
+                        piece = Self.newPiece()
+                        onPiece()
+                    }
+                    guard give(piece) else { return false }
+                    if filesVersion != files { next = record.key + [0] }
+                    return next == nil
                 }
-                return give(piece)
             }
             _ = give(piece)
         } catch {
@@ -117,6 +125,9 @@ final class ReadAhead: Sendable {
         state.signal()
         onPiece()
     }
+
+    /// Changes with each flush and each merge.
+    private var filesVersion: UInt64 { database.number("rocksdb.current-super-version-number", of: family) }
 
     private static func newPiece() -> [UInt8] {
         var piece: [UInt8] = []

@@ -17,6 +17,7 @@ final class RocksDatabase: @unchecked Sendable {
     let tuning: RocksTuning
     /// Records of the family `data` that were deleted since it was tidied.
     let dataRemovals = Atomic(0)
+    let isTidyingStopped: Atomic<Bool> = Atomic(false)
 
     /// The names of the column families of the database at `path`.
     static func familyNames(at path: String) throws(RocksError) -> [String] {
@@ -179,17 +180,21 @@ final class RocksDatabase: @unchecked Sendable {
         return min(max(200 * files / tuning.unmergedFilesMax - 100, 0), 100)
     }
 
-    /// So many files of level 0 are merged by themselves.
-    private static let mergedFilesMin = 4
+    /// The most that the next merge may write before it frees anything. Only one merge runs at a time.
+    var mergeSpaceBytes: Int {
+        [RocksFamily.data, .log, .meta].reduce(0) { most, family in
+            let levels: [Int] = levelBytes(of: family)
+            // No setting limits a merge of level 0: it takes all that is there, and level 1 with it.
+            return max(most, levels.prefix(2).reduce(0, +), min(levels.reduce(0, +), tuning.deepMergeBytesMax))
+        }
+    }
 
-    /// What the next merge of level 0 takes: all that is there, and level 1 with it.
-    var unmergedBytes: Int {
-        let text: String = property("rocksdb.levelstats", of: .data)
-        // A line for each level: its number, how many files it has, and their megabytes.
-        let levels = text.split(separator: "\n").map { $0.split(separator: " ").compactMap { Int($0) } }
-        let sizes = levels.filter { $0.count == 3 && $0[0] < 2 }
-        guard sizes.first?[1] ?? 0 >= Self.mergedFilesMin else { return 0 }
-        return sizes.reduce(0) { $0 + $1[2] } << 20
+    /// The size of each level, rounded to megabytes.
+    private func levelBytes(of family: RocksFamily) -> [Int] {
+        // Below a heading, a line for each level: its number, how many files it has, and their megabytes.
+        property("rocksdb.levelstats", of: family).utf8.split(separator: UInt8(ascii: "\n")).compactMap { line in
+            line.split(separator: UInt8(ascii: " ")).last.flatMap { Int(Substring($0)) }.map { $0 << 20 }
+        }
     }
 
     /// The records in the family's table files, obsolete ones included, and their size before compression.

@@ -14,8 +14,9 @@ struct RocksTuning: Sendable {
     var unmergedFilesMax = 64
     /// Of one table file.
     var tableBytes = 64 << 20
-    /// How much is merged at a time. It is on the disk twice until the merge ends.
-    var mergedBytesMax: Int = DiskRoom.mergeBytes()
+    /// How much RocksDB aims to merge at a time, and the most that a table file overlaps in the next level. A merge can be larger:
+    /// see `deepMergeBytesMax`.
+    var mergedBytesMax: Int = (1 << 30) / 3
     /// When what deletes left behind is merged away.
     var tidying = Tidier.Patience()
     /// Whether flushes, merges and the write-back yield the processor to all other threads.
@@ -23,6 +24,11 @@ struct RocksTuning: Sendable {
 
     /// A checkpoint with this much data becomes a table file at once. Smaller ones would make too many files.
     var ingestedBytesMin: Int { writeBufferBytes / 4 }
+
+    /// The most that a merge from level 1 or deeper writes. A manual one is the largest. It takes files while they and their overlap
+    /// are below `mergedBytesMax`, then one more with its overlap, and all that the next level has in the gap before that one. The gap
+    /// lies within one step of `RocksDatabase.tidy`. Three files, of up to twice the usual size, allow for the edges and for preallocation.
+    var deepMergeBytesMax: Int { 3 * mergedBytesMax + 6 * tableBytes }
 
     /// For the `ExpiryDatabase`, whose records are short, unordered, and read only by scans.
     var forExpiries: RocksTuning {
@@ -67,11 +73,13 @@ struct RocksTuning: Sendable {
     /// Those that its C interface has no calls for. After a failure nothing is to be written, at the end neither; else it was
     /// flushed before. The hint is one for all records, that of the prefix of no bytes. Files that were merged away are
     /// removed by RocksDB's threads, not by the last who read them, which may be the loop. Open files are counted together: in 64
-    /// parts some are closed and opened all the time, long before there are `openFilesMax`.
+    /// parts some are closed and opened all the time, long before there are `openFilesMax`. By default a merge takes
+    /// along all files above those that it rewrites, however many: above a sparse file that is a whole level.
     private var textOptions: String {
         "avoid_flush_during_shutdown=true" + (hasHint ? ";memtable_insert_with_hint_prefix_extractor=fixed:0" : "")
             + ";avoid_unnecessary_blocking_io=true;table_cache_numshardbits=0"
             + ";target_file_size_base=\(tableBytes);max_bytes_for_level_base=\(4 * tableBytes);max_compaction_bytes=\(mergedBytesMax)"
+            + ";ignore_max_compaction_bytes_for_input=false"
     }
 
     /// RocksDB lets nobody wait for merging, neither who writes nor who flushes: a flush waits as long as another table file

@@ -97,7 +97,7 @@ final class WriteBack: Sendable {
 
     /// What no table file has yet, and what RocksDB has to merge.
     private func look(_ database: RocksDatabase) {
-        room.look(waiting: state.withLock { $0.noted } - flushed.load(ordering: .relaxed) + database.unmergedBytes)
+        room.look(waiting: state.withLock { $0.noted } - flushed.load(ordering: .relaxed) + database.mergeSpaceBytes)
     }
 
     /// Starts the thread. Returns what went wrong.

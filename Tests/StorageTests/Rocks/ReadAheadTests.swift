@@ -46,6 +46,20 @@ final class ReadAheadTests: XCTestCase {
         XCTAssertEqual(try read(database, to: pairs[777].key), Array(pairs[..<777]))
     }
 
+    func test_forEach_whileFilesAreMerged_letsGoOfTheOldOnes() throws {
+        let database = try open()
+        defer { database.close() }
+        let pairs = try fill(database, count: 20_000)
+        try database.flush()
+        var found: [Pair] = []
+        try ReadAhead(database, .data, to: StorageKey.position).forEach { key, value in
+            if found.isEmpty { XCTAssertEqual(try? database.tidy(removals: 0, isUrgent: true), true) }
+            if found.count == pairs.count / 2 { XCTAssertEqual(database.number("rocksdb.num-live-versions", of: .data), 1) }
+            found.append(Pair(key: Array(key), value: Array(value)))
+        }
+        XCTAssertEqual(found, pairs)
+    }
+
     /// Nothing is read of the database any more when an error has come out: it may be closed.
     func test_forEach_whereTheTakerFails_endsWithThat() throws {
         let database = try open()

@@ -12,6 +12,9 @@ enum FaultyDisk {
     private static let report = Mutex<FileHandle?>(nil)
     private static let isMergingHeld = Atomic(false)
 
+    /// Bytes of table files that each merge has written, the current one last. Nil while nobody asks.
+    private static let merges = Mutex<[Int]?>(nil)
+
     private struct Rewrites {
         var isRecorded = false
         var unsynced: [String: [Range<Int>]] = [:]
@@ -60,11 +63,33 @@ enum FaultyDisk {
 
     static func releaseMerges() { isMergingHeld.store(false, ordering: .sequentiallyConsistent) }
 
+    private static var isMergeThread: Bool {
+        (try? String(contentsOfFile: "/proc/thread-self/comm", encoding: .utf8))?.hasPrefix("rocksdb:low") == true
+    }
+
     private static func holdMerge() {
-        guard isMergingHeld.load(ordering: .sequentiallyConsistent) else { return }
-        guard let name = try? String(contentsOfFile: "/proc/thread-self/comm", encoding: .utf8), name.hasPrefix("rocksdb:low")
-        else { return }
+        guard isMergingHeld.load(ordering: .sequentiallyConsistent), isMergeThread else { return }
         while isMergingHeld.load(ordering: .sequentiallyConsistent) { usleep(1_000) }
+    }
+
+    /// The most bytes that one merge writes while `body` runs. No flush may end while a merge does.
+    static func largestMerge(_ body: () throws -> Void) rethrows -> Int {
+        merges.withLock { $0 = [0] }
+        defer { merges.withLock { $0 = nil } }
+        try body()
+        return merges.withLock { $0?.max() ?? 0 }
+    }
+
+    /// A merge syncs each of its table files, and then the manifest.
+    private static func measureMerge(_ descriptor: Int32) {
+        var status = stat()
+        guard merges.withLock({ $0 != nil }), isMergeThread, let path = path(descriptor), fstat(descriptor, &status) == 0 else {
+            return
+        }
+        merges.withLock { merges in
+            if path.contains("/MANIFEST") { merges?.append(0) }
+            if path.hasSuffix(".sst"), let bytes = merges?.popLast() { merges?.append(bytes + status.st_size) }
+        }
     }
 
     /// After each sync of a file a line `synced NAME SIZE` goes to `file`; of a segment that is written, how far it is.
@@ -72,6 +97,7 @@ enum FaultyDisk {
 
     fileprivate static func sync(_ descriptor: Int32, _ name: String) -> Int32 {
         holdMerge()
+        measureMerge(descriptor)
         syncs.add(1, ordering: .sequentiallyConsistent)
         let error = code.load(ordering: .sequentiallyConsistent)
         guard error == 0 else {
