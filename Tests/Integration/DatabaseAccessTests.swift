@@ -125,6 +125,6 @@ final class DatabaseAccessTests: IntegrationTestCase {
         XCTAssertTrue(try content(.database, slot(255), other) == last)
         XCTAssertEqual(try content(.scripts, Space.scriptSlot, other), scripts)
         for key in plain { XCTAssertEqual(try http(other, "GET /kv/\(key)"), [5]) }
-        XCTAssertTrue(try torc(other, "-database 255 \(restore) -prefix a").hasPrefix("1 keys"))
+        XCTAssertTrue(try torc(other, "-database 255 \(restore) -prefix a").hasPrefix("1 key "))
     }
 }

@@ -57,7 +57,7 @@ struct BackupCommand {
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(
                 text:
-                    "\(entries) keys\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(size)))",
+                    "\(Amount.count(Int(clamping: entries), "key"))\(TransferReport.and(scripts: writer.scripts))\(kind), \(Amount.bytes(bytes)), in \(file.name) (\(Amount.bytes(size)))",
                 entries: entries, bytes: bytes, fileBytes: size, isOnOutput: question.files[0] == "-",
                 configurationCounts: (
                     configuration.settings.count { $0.name != Parameter.replicas.text }, configuration.users.count

@@ -166,7 +166,8 @@ struct RestoreCommand {
         try collections?.finish()
         try ring.finish()
         return TransferReport(
-            text: "\(keys) keys\(TransferReport.and(scripts: scripts)), \(Amount.bytes(sum.bytes)), restored", entries: keys,
+            text: "\(Amount.count(Int(clamping: keys), "key"))\(TransferReport.and(scripts: scripts)), "
+                + "\(Amount.bytes(sum.bytes)), restored", entries: keys,
             bytes: sum.bytes, configurationCounts: (0, 0))
     }
 }
