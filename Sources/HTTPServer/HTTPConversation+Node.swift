@@ -1,3 +1,4 @@
+import TorcConnections
 import TorcProtocol
 
 /// Requests that are about the node and its ring.
@@ -9,6 +10,13 @@ extension HTTPConversation {
         case .metrics: say(http.metrics, exchange)
         case .ring: say(http.layout, exchange)
         case .events: beginJob(exchange) { streamEvents(exchange) }
+        case .insight(let insight):
+            guard let serve = http.insights else {
+                return say(HTTPResponse(HTTPFault(.notFound, "this node has no reports")), exchange)
+            }
+            beginJob(exchange) {
+                serve(insight, KeyVisibility(gate.rights)) { [weak self] in self?.finish(HTTPResponse(.ok, .json, $0)) }
+            }
         case .explain(let key, let database): beginJob(exchange) { explain(key, in: database) }
         case .slots(let request): beginJob(exchange) { readSlots(request) }
         case .cut(let closed): beginJob(exchange) { changeCut(closing: closed) }

@@ -150,26 +150,8 @@ final class HTTPConversation: Conversation {
             try gate.check(request, failure: failure)
             carryOut(request, message, exchange)
         } catch {
-            if error.status == .notFound, takeInsight(message, exchange, failure: failure) { return }
             say(HTTPResponse(error, to: message), exchange)
         }
-    }
-
-    /// - Returns: false if the path is not that of an `InsightRequest`.
-    private func takeInsight(_ message: HTTPMessage, _ exchange: HTTPExchange, failure: Denial?) -> Bool {
-        guard let serve = http.insights, let (insight, standIn) = InsightRequest.match(message) else { return false }
-        do throws(HTTPFault) {
-            let request: HTTPRequest = try HTTPRequest(standIn, layout: clients.layout)
-            try http.rules.check(request, of: standIn, isKnown: http.isNode)
-            try gate.check(request, failure: failure)
-            try gate.check(insight.demands)
-            beginJob(exchange) {
-                serve(insight, KeyVisibility(gate.rights)) { [weak self] in self?.finish(HTTPResponse(.ok, .json, $0)) }
-            }
-        } catch {
-            say(HTTPResponse(error, to: message), exchange)
-        }
-        return true
     }
 
     /// The fast path for a GET that differs from the previous one only in its key. It has the same effect as `take`.

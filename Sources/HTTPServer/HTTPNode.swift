@@ -24,7 +24,8 @@ package final class HTTPNode: ProtocolServer {
     package var rules = BrowserRules()
     /// True if requests are redirected to the key's leader by default.
     package var redirects = false
-    package var insights: InsightRequest.Handler?
+    /// Calls `take` once with the JSON of the answer, possibly at once.
+    package var insights: ((InsightRequest, KeyVisibility, _ take: @escaping ([UInt8]) -> Void) -> Void)?
     var patience = Patience()
     unowned let clients: Clients
     /// In milliseconds since 1970.

@@ -52,7 +52,7 @@ package struct BrowserRules: Sendable {
             throw HTTPFault(
                 .forbidden, "a page of another site asks for a change: nothing was done; -http-cors lets one site do so")
         }
-        if case .node(.events) = request.kind, reader(of: message) == nil, isForeign(message) {
+        if case .node(let asked) = request.kind, asked.isWatching, reader(of: message) == nil, isForeign(message) {
             throw HTTPFault(.forbidden, "a page of another site cannot watch the ring; -http-cors lets one site do so")
         }
     }

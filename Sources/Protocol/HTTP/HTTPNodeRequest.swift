@@ -13,6 +13,8 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case ring
     /// The ring as it changes, until the client has seen enough.
     case events
+    /// One of the dashboard's reports.
+    case insight(InsightRequest)
     /// Where a key is, and why it is not elsewhere.
     case explain([UInt8], database: Database = .zero)
     /// What is in some slots, for a copy of them outside of the ring.
@@ -35,11 +37,14 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     package static let feedPath: String = "/cluster/feed"
     package static let backupsPath: String = "/cluster/backups"
 
+    /// True if it keeps the nodes working after the request, which the page of another site must not cause.
+    var isWatching: Bool { if case .insight = self { true } else { self == .events } }
+
     package var isChange: Bool {
         switch self {
         case .admin(.repair), .entries, .pages, .note, .standby: true
         case .admin(let operation): operation.effect == .write
-        case .life, .health, .status, .metrics, .ring, .events, .explain, .slots, .cut, .feed: false
+        case .life, .health, .status, .metrics, .ring, .events, .insight, .explain, .slots, .cut, .feed: false
         }
     }
 }
@@ -91,6 +96,10 @@ extension HTTPNodeRequest {
             try message.mustRead()
             self = .slots(try HTTPSlotsRequest(String(path.dropFirst(HTTPSlotsRequest.path.count)), target))
         default:
+            if let insight = InsightRequest(rawValue: path) {
+                self = try Self.reading(.insight(insight), message, target)
+                return
+            }
             guard let operation = try AdminOperation(message, path: path, target) else { return nil }
             self = .admin(operation)
         }

@@ -56,7 +56,9 @@ package enum Demand: Equatable, Sendable {
         switch request {
         case .life, .health: []
         case .metrics: [Demand("info")]
-        case .status, .ring, .events: [.status]
+        case .status, .ring, .events, .insight(.day), .insight(.hour): [.status]
+        case .insight(.slowCommands): [.status, Demand("slowlog", Array("get".utf8))]
+        case .insight(.hotKeys), .insight(.largestKeys): [.status, Demand("scan")]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
         case .slots, .cut, .note: [.backup] + ofAllDatabases
         case .feed: [Demand("sync")] + ofSnapshot

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcConnections
-import TorcHTTPServer
 import TorcModel
+import TorcProtocol
 import TorcRedisServer
 import TorcWire
 

@@ -25,6 +25,7 @@ final class HTTPNodeRequestTests: XCTestCase {
             ("GET /livez", .life), ("HEAD /healthz", .health), ("GET /cluster", .status), ("GET /metrics", .metrics),
             ("GET /cluster/ring", .ring), ("GET /cluster/explain?key=a%20b", .explain(Array("a b".utf8))),
             ("POST /cluster/leave?id=n1", .admin(try .read("LEAVE n1"))), ("GET /cluster/leave?id=n1", .admin(.departure(node))),
+            ("GET /cluster/hot-keys", .insight(.hotKeys)), ("GET /cluster/timeline/hour", .insight(.hour)),
             ("GET /cluster/history", .admin(try .read("HISTORY"))),
             ("GET /cluster/history?after=-1", .admin(try .read("QUERY -1"))),
             ("GET /cluster/settings", .admin(.settings(.all))), ("POST /cluster/move?slot=12&copies=n1,n2", .admin(.change(pin))),
