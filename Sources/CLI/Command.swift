@@ -12,6 +12,7 @@ enum Command: Equatable {
     case status(StatusQuestion)
     case admin(AdminOperation)
     case databases
+    case hotKeys
     case watch
     case doctor(DoctorCommand)
     case support(SupportCommand)
@@ -33,7 +34,7 @@ enum Command: Equatable {
     private static let ownNames: [String] =
         [
             "ACL", "GET", "SET", "MSET", "DELETE", "INCR", "INCRBYFLOAT", "APPEND", "SETRANGE", "CAS", "EXPIRE", "PERSIST",
-            "STATUS",
+            "STATUS", "HOTKEYS",
             "WATCH", "BACKUP", "VERIFY", "ARCHIVE", "STANDBY", "PROMOTE",
             "RESTORE", "IMPORT", "EXPORT", "INIT", "DATABASES", "SECRET", "DOCTOR", "SUPPORT", "RESTART", "HELP", "EXIT", "QUIT",
         ] + AdminOperation.names.sorted()
@@ -84,6 +85,7 @@ enum Command: Equatable {
         DOCTOR -key-file file        … with the key of encrypted backups
         SUPPORT file                 writes the state and recent logs of all nodes, without keys, values or secrets
         DATABASES                    each database's keys, bytes, limit, hit rate and leader; each node's memory, disk and errors
+        HOTKEYS                      the 20 busiest keys, estimated from a sample of a second or more
         WATCH                        follows joins, departures and repairs until they finish
         \(AdminOperation.historyHelp)
 
@@ -204,6 +206,7 @@ extension Command {
         case "STATUS": self = try StatusQuestion.read(rest).map(Command.status) ?? .help(about: "STATUS")
         case "PLAN": self = try PlanQuestion.read(rest).map { .admin(.plan($0)) } ?? .help(about: "PLAN")
         case "DATABASES": self = try Command.bare(.databases, rest, name)
+        case "HOTKEYS": self = try Command.bare(.hotKeys, rest, name)
         case "WATCH": self = try Command.bare(.watch, rest, name)
         case "DOCTOR": self = try DoctorCommand.read(rest).map(Command.doctor) ?? .help(about: "DOCTOR")
         case "SUPPORT": self = try SupportCommand.read(rest).map(Command.support) ?? .help(about: "SUPPORT")

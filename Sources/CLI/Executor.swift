@@ -46,6 +46,7 @@ struct Executor {
         case .get(let key, let showsVersion): return try ask(.get, key, showsVersion: showsVersion)
         case .admin(let operation): return try run(operation)
         case .databases: return try tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }
+        case .hotKeys: return try HotKeysCommand.run(place(), printsJSON: printsJSON, printer)
         case .watch: return try WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .secret(let question):
             return try SecretCommand(client: client, servers: servers, printsJSON: printsJSON, printer: printer).run(question)

@@ -10,7 +10,7 @@ from typing import Any
 import browser
 import settings
 from browser import Browser
-from processes import HOST, Node, Ring, until
+from processes import HOST, Node, Ring, run, until
 from stage import Server, Stage
 from wire import Link
 
@@ -175,6 +175,9 @@ class InsightRouteTests(unittest.TestCase):
         traffic = Traffic((ring.nodes[2], [b'GET', b'secret:1']), (last, [b'MGET', b'open:1', b'open:2']), (last, [b'STRLEN', b'secret:2']))
         self.addCleanup(traffic.close)
         until(lambda: {key['key'] for key in get(first, REPORTS[0])['keys']} == {'secret:1', 'secret:2', 'open:1', 'open:2'}, 20, 'hot keys')
+        torc = [f'{settings.binaries}/torc', '-server', f'{HOST}:{first.port}']
+        self.assertRegex(run([*torc, 'HOTKEYS'], 60)[1], r'\nsecret:1 +0 +[\d.]+ +0\.0\n')
+        self.assertIn('open:1', [key['key'] for key in json.loads(run([*torc, '-json', 'HOTKEYS'], 60)[1])['keys']])
         traffic.close()
         for path in REPORTS:
             with self.subTest(path):
