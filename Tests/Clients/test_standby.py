@@ -270,6 +270,37 @@ class Readers(Base):
             self.await_number(standby, self.write_much(source, bank, 1))
 
 
+class Backups(Base):
+    def test_a_backup_of_a_standby_has_whole_transactions_on_one_shard_and_on_several(self):
+        source, target = self.make_ring(1), self.make_ring(1)
+        writer, restored = (self.enterContext(connect(ring.nodes[0])) for ring in (source, target))
+        keys, file, is_done = [f"padding:{index}" for index in range(100)], pathlib.Path(folder("torc-backup."), "file"), threading.Event()
+
+        def write():  # each transaction takes the follower two requests
+            for number in itertools.count():
+                writer.mset(dict.fromkeys(keys, b"%06d" % number * 10_000))
+                if is_done.wait(0.25):
+                    return
+
+        for count in 3, 5:
+            standby, thread, seen = self.make_ring(count), threading.Thread(target=write, daemon=True), set()
+            follower = self.start(standby, "standby", servers(source))
+            is_done.clear()
+            self.addCleanup(is_done.set)
+            thread.start()
+            until(lambda standby=standby: standby.nodes[0].status()["ring"]["keys"], 60, "the first transaction arrives")
+            for _ in range(8):
+                torc(standby, "backup", file, "-rate", 0)
+                torc(target, "restore", file, "-flush")
+                numbers = {value and value[:6] for value in restored.mget(keys)}
+                self.assertEqual(len(numbers), 1, numbers)
+                seen |= numbers
+            self.assertGreater(len(seen), 1)
+            is_done.set()
+            thread.join()
+            follower.stop()
+
+
 class Configuration(Base):
     def torc_as(self, ring, user, *words):
         command = [os.path.join(settings.binaries, "torc"), "-server", servers(ring), *self.login(user), *words]

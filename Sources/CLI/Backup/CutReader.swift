@@ -31,9 +31,6 @@ final class CutReader {
         bytesPerSecond: Int,
         onPiece: @escaping (SlotPiece) throws(CLIError) -> Void
     ) {
-        if place.isStandby {
-            RingConfiguration.warn("a copy of a standby may hold a part of a transaction, unless its follower is stopped")
-        }
         (source, pace) = (SlotSource(place.connect()), Pace(bytesPerSecond: bytesPerSecond))
         (self.indices, self.olderVersions, self.onPiece) = (indices, olderVersions, onPiece)
     }

@@ -179,6 +179,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case mirrorInAnyEpoch = "mirror-in-any-epoch"
     case readPastHolds = "read-past-holds"
     case showHeldCopies = "show-held-copies"
+    case cutHeldShards = "cut-held-shards"
+    case cutPastBatches = "cut-past-batches"
 
     // Key locks
     case servePastKeyLocks = "serve-past-key-locks"

@@ -90,7 +90,7 @@ package final class Admission: ServingPart {
         let marksCut: Bool = replica.isWide && backupCuts.mustMark(for: request, replica)
         if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
         if isStandby, mirrorHold.holds(replica) {
-            if mirrorHold.concerns(request) { return .waitForTurn }
+            if mirrorHold.concerns(request, marksCut: marksCut) { return .waitForTurn }
             // The readers that wait must not keep out the writes that they wait for.
             found.subtract(.waiters)
         }

@@ -64,9 +64,11 @@ final class Mirror: ServingPart {
         // The source deletes its own garbage, and the feed brings those deletions.
         if write.kind != .copy, draft.makesPages || writeSets.mustSeeHeads(replica) { _ = draft.updateTimers() }
         writeSets.finish(of: replica, findsGarbage: write.kind == .copy)
-        // Readers that have fetched a part of their keys start again.
+        // Readers that have fetched a part of their keys start again, and so does a backup that has not marked this shard yet.
         if !write.changes.isEmpty || !write.flushed.isEmpty {
-            for held in reservations.all(in: replica) where !held.isPrepared && !held.isBrief { reservations.end(held, replica) }
+            for held in reservations.all(in: replica) where !held.isPrepared && !(held.isBrief && has(.cutPastBatches)) {
+                reservations.end(held, replica)
+            }
         }
         return Computation(change: draft.change, answer: .written())
     }

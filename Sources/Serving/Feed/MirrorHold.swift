@@ -36,15 +36,16 @@ final class MirrorHold: ServingPart {
         return pending.entry(of: name, in: slot) != nil
     }
 
-    /// Whether the request reads keys. Users, settings, scripts, backups and the follower's own state pass a hold.
-    func concerns(_ request: ForwardedRequest) -> Bool {
+    /// Whether the request reads keys, or fixes the moment of a backup. Users, settings, scripts, reads of a backup's snapshot and the
+    /// follower's own state pass a hold.
+    func concerns(_ request: ForwardedRequest, marksCut: Bool) -> Bool {
+        if marksCut || request.operation.fetch?.isBrief == true { return !has(.cutHeldShards) }
         func isKey(_ name: [UInt8]) -> Bool { !OwnEntry.isName(name) && Space(of: name, in: request.slot) != .scripts }
         return switch request.operation {
         case .get: isKey(request.key)
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): keys.contains(where: isKey)
         case .query(.names(let space, _, _, _)): space != .scripts
-        case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)): true
-        case .crossSlot(.fetch(let fetch)): !fetch.isBrief
+        case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)), .crossSlot(.fetch): true
         case .query, .write, .batch, .relocation, .crossSlot, .mirror: false
         }
     }

@@ -4,6 +4,7 @@ import TorcModel
 import TorcServing
 import XCTest
 
+@testable import TorcCoordination
 @testable import TorcSimulator
 
 /// A paused node of a standby may pass on a write of the follower long after later ones, and a follower may die within a batch.
@@ -24,7 +25,10 @@ final class StandbyTests: XCTestCase {
         }
 
         @discardableResult
-        func ask(_ operation: TorcModel.Operation, of key: [UInt8], at level: Consistency = .quorum) -> Outcome? {
+        func ask(_ operation: TorcModel.Operation, of key: [UInt8], in slot: Slot? = nil, at level: Consistency = .quorum)
+            -> Outcome?
+        {
+            let slot = slot ?? self.slot
             for node in world.nodes { node.process?.service.parameters = Parameters([Parameter(.init(.standby), 1)]) }
             var outcome: Outcome?
             ring[client].receive { $0.coordinator.ask(operation, of: key, in: slot, consistency: level) { outcome = $0 } }
@@ -44,6 +48,25 @@ final class StandbyTests: XCTestCase {
 
         func value(at level: Consistency) -> [UInt8]? {
             if case .found(let entry)? = ask(.get, of: key, at: level) { entry.value } else { nil }
+        }
+
+        /// Asks for the lock that a backup takes on each shard of a larger ring.
+        func lockForCut() -> Version? {
+            let cover = ring[client].process!.replicator.cover(of: 0..<Slot.count)[0]
+            var fetch = SlotFetch(
+                for: TransactionID(startedAt: Timestamp(milliseconds: 1), request: RequestID(origin: 1, number: 1)))
+            (fetch.isShared, fetch.isBrief, fetch.span) = (true, true, cover.span)
+            guard case .answer(.fetched(let answer))? = ask(.crossSlot(.fetch(fetch)), of: [], in: cover.slot) else { return nil }
+            return answer.ticket
+        }
+
+        func openCut() -> Cut {
+            if case .answer(.count(let number))? = ask(.query(.openCut), of: []) { Cut(number: number) } else { Cut(number: 0) }
+        }
+
+        func value(at cut: Cut) -> [UInt8]? {
+            guard case .answer(.piece(let piece))? = ask(.query(.page(after: nil, cut: cut)), of: []) else { return nil }
+            return piece?.entries.entries.first { $0.key == key }?.entry.value
         }
 
         func read(then handle: @escaping (Outcome) -> Void) {
@@ -94,6 +117,37 @@ final class StandbyTests: XCTestCase {
             scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
             scene.world.run(for: .milliseconds(200))
             XCTAssertEqual(scene.value(at: .one), defect == nil ? nil : [1])
+        }
+    }
+
+    func test_backup_beginsBetweenBatches_andReadsOnDuringTheNext() {
+        for defect in [nil, Defect.cutHeldShards] {
+            let scene = Scene(defect)
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+            let cut = scene.openCut()
+            XCTAssertEqual(scene.value(at: cut), defect == nil ? nil : [1])
+            scene.mirror(2, serial: 1, epoch: scene.configuration.epoch, as: .last)
+            XCTAssertEqual(scene.value(at: cut), defect == nil ? [2] : [1])
+            scene.mirror(3, serial: 2, epoch: scene.configuration.epoch, as: .leading)
+            XCTAssertEqual(scene.value(at: cut), defect == nil ? [2] : [1])
+        }
+    }
+
+    func test_lockOfABackup_isNotGrantedAmidABatch() {
+        for defect in [nil, Defect.cutHeldShards] {
+            let scene = Scene(defect)
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+            XCTAssertEqual(scene.lockForCut() == nil, defect == nil)
+        }
+    }
+
+    func test_lockOfABackup_endsWhenABatchBegins() throws {
+        for defect in [nil, Defect.cutPastBatches] {
+            let scene = Scene(defect)
+            let (cut, ticket) = (scene.openCut(), try XCTUnwrap(scene.lockForCut()))
+            scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
+            let outcome = scene.ask(.crossSlot(.markCut(ticket, cut.number)), of: [], in: Slot(0))
+            if case .written? = outcome { XCTAssertNotNil(defect) } else { XCTAssertNil(defect) }
         }
     }
 
