@@ -60,7 +60,7 @@ final class ArchiveCommand {
     }
 
     func run() throws(CLIError) -> ExitCode {
-        let tap: FeedTap = try FeedTap(of: place, from: writer.progress, filter: filter)
+        let tap: FeedTap = try FeedTap(of: place, from: writer.progress, filter: filter, into: FeedQueue())
         defer { job?.cancel() }
         return try Interruption.watch { () throws(CLIError) in
             while !Interruption.isRequested {

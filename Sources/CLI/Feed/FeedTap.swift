@@ -10,11 +10,11 @@ import TorcModel
 final class FeedTap {
     /// Only used under the monitor's lock.
     private final class Queue: @unchecked Sendable {
-        let spool: Spool
+        let chunks: FeedQueue
         var failure: CLIError?
         var isStopped: Bool = false
 
-        init(_ spool: Spool) { self.spool = spool }
+        init(_ chunks: FeedQueue) { self.chunks = chunks }
     }
 
     private static let pollMicroseconds: UInt32 = 50_000
@@ -25,9 +25,11 @@ final class FeedTap {
     private let queue: Monitor<Queue>
 
     /// - Parameter progress: nil starts at the present.
-    init(of place: RingPlace, from progress: FeedProgress?, filter: FeedFilter = FeedFilter()) throws(CLIError) {
+    init(of place: RingPlace, from progress: FeedProgress?, filter: FeedFilter = FeedFilter(), into chunks: FeedQueue)
+        throws(CLIError)
+    {
         try place.checkCanBeFollowed()
-        queue = Monitor(Queue(try Spool()))
+        queue = Monitor(Queue(chunks))
         try Background.start { [queue] in
             do throws(CLIError) { try Self.read(FeedClient(place), from: progress, filter, into: queue) } catch {
                 queue.withLock { $0.failure = error }
@@ -42,7 +44,9 @@ final class FeedTap {
     func next(within span: Duration) throws(CLIError) -> FeedChunk? {
         let deadline: timespec = timespec.now.adding(span)
         let bytes: Result<[UInt8]?, CLIError> = queue.wait { queue in
-            if queue.spool.count > 0 { return .done(Result { () throws(CLIError) in try Self.take(from: queue.spool) }) }
+            do throws(CLIError) { if let bytes = try queue.chunks.take() { return .done(.success(bytes)) } } catch {
+                return .done(.failure(error))
+            }
             if let failure = queue.failure { return .done(.failure(failure)) }
             return timespec.now.isBefore(deadline) ? .wait(deadline: deadline) : .done(.success(nil))
         }
@@ -60,11 +64,6 @@ final class FeedTap {
             if let chunk = try next(within: .milliseconds(100)), chunk.isStart || chunk.point?.cut ?? 0 >= cut { return chunk }
         }
         return nil
-    }
-
-    private static func take(from spool: Spool) throws(CLIError) -> [UInt8] {
-        var length: ByteReader = ByteReader(try spool.take(atMost: 4))
-        return try spool.take(atMost: Int((try? length.readUInt32()) ?? 0))
     }
 
     // MARK: On the thread
@@ -105,13 +104,7 @@ final class FeedTap {
     }
 
     private static func add(_ chunk: FeedChunk, to queue: Monitor<Queue>) throws(CLIError) {
-        var writer: ByteWriter = ByteWriter(reserving: chunk.records.count + 1_024)
-        writer.writeFramed(chunk)
-        let failure: CLIError? = queue.withLock { queue in
-            writer.bytes.withUnsafeBytes(queue.spool.append)
-            return queue.spool.failure
-        }
-        queue.signal()
-        if let failure { throw failure }
+        defer { queue.signal() }
+        try queue.withLock { queue in Result { () throws(CLIError) in try queue.chunks.add(chunk) } }.get()
     }
 }

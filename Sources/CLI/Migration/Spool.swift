@@ -37,6 +37,8 @@ final class Spool {
         return bytes
     }
 
+    func removeLast(_ count: Int) { end -= count }
+
     func skip(_ count: Int) {
         start += count
         if count > 0, start == end, ftruncate(file.descriptor, 0) == 0 { (start, end) = (0, 0) }

@@ -30,7 +30,9 @@ final class StandbyCommand {
             let watcher: SourceWatcher = try SourceWatcher(source)
             return try Interruption.watch { () throws(CLIError) in
                 while !Interruption.isRequested {
-                    try follow(FeedTap(of: source, from: progress.take()), watcher)
+                    // No part of a change is applied while the rest could still be lost with the source.
+                    let queue: FeedQueue = try FeedQueue(awaitsPoints: true)
+                    try follow(FeedTap(of: source, from: progress.take(), into: queue), watcher)
                     if !Interruption.isRequested {
                         printer.error("the standby's data does not fit the changes, so it is copied again")
                     }

@@ -88,7 +88,7 @@ final class LiveExport {
     // MARK: The changes
 
     private func follow() throws(CLIError) {
-        let tap: FeedTap = try FeedTap(of: place, from: nil)
+        let tap: FeedTap = try FeedTap(of: place, from: nil, into: FeedQueue())
         var (lastCut, bytes, reached): (UInt64?, Int, FeedChunk.Point?) = (nil, 0, nil)
         while reached?.cut ?? 0 < lastCut ?? .max {
             if Interruption.isRequested, lastCut == nil {
