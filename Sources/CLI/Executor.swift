@@ -56,7 +56,9 @@ struct Executor {
         case .verify(let command): return try command.run(printsJSON: printsJSON, printer)
         case .archive(let options): return try ArchiveCommand(options, of: place(), printer: printer).run()
         case .standby(let options):
-            return try StandbyCommand(options, at: place(), of: options.source(like: client, timeout), printer: printer).run()
+            return try StandbyCommand(options, at: place(), printer: printer) { () throws(CLIError) in
+                try options.source(like: client, timeout)
+            }.run()
         case .promote(let options):
             let source: RingPlace? = options.servers.isEmpty ? nil : try options.source(like: client, timeout)
             return try PromoteCommand(at: place(), from: source, forces: options.forces).run(printsJSON: printsJSON, printer)

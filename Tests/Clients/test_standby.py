@@ -1,11 +1,14 @@
 """`torc standby` and `torc promote`: a second site. And `torc export -follow`: the way back to Redis."""
 
+import contextlib
 import http.client
 import itertools
 import json
+import math
 import os
 import pathlib
 import signal
+import socket
 import struct
 import threading
 import time
@@ -26,7 +29,7 @@ from followers import (
     servers,
     torc,
 )
-from processes import HOST, Redis, Ring, folder, run, until
+from processes import HOST, Redis, Ring, Server, folder, run, until
 
 
 @unittest.skipUnless(settings.target == "torc", "redis-server has replicas instead")
@@ -268,6 +271,62 @@ class Readers(Base):
                 self.assertRaisesRegex(redis.ResponseError, "only a part", client.get, key)
             follower.start()
             self.await_number(standby, self.write_much(source, bank, 1))
+
+
+class Choke:
+    """A node behind a proxy that stops passing requests on when its budget of bytes is used up."""
+
+    def __init__(self, node):
+        self.node, self.budget, self.listener = node, math.inf, socket.create_server((HOST, 0))
+        self.nodes = [Server(self.listener.getsockname()[1])]
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                near, far = self.listener.accept()[0], socket.create_connection(self.node.address)
+                for ends in (near, far, True), (far, near, False):
+                    threading.Thread(target=self.carry, args=ends, daemon=True).start()
+
+    def carry(self, origin, target, counts):
+        with origin, contextlib.suppress(OSError):
+            while data := origin.recv(1 << 16):
+                self.budget -= len(data) if counts else 0
+                if self.budget > 0:
+                    target.sendall(data)
+            target.shutdown(socket.SHUT_RDWR)
+
+
+class Loss(Base):
+    def test_a_batch_that_the_lost_site_has_left_unfinished_is_finished_by_a_restart_or_a_promotion(self):
+        source, standby = self.make_ring(1), self.make_ring(3)
+        choke = Choke(standby.nodes[0])
+        self.addCleanup(choke.listener.close)
+        reader, keys = self.enterContext(connect(standby.nodes[1])), [f"padding:{index}" for index in range(200)]
+
+        def lose_site(value):
+            """The standby gets the flush, and the first of the three requests that follow it."""
+            choke.budget = math.inf
+            follower = self.start(choke, "standby", servers(source))
+            choke.budget, sent = 6 << 20, time.time()
+            with connect(source.nodes[0]) as client:
+                client.pipeline().flushall().mset(dict.fromkeys(keys, value)).execute()
+            until(lambda: choke.budget <= 0, 60, "the follower is in the middle of the batch")
+            for process in follower, source.nodes[0]:
+                process.end()
+            self.assertRaisesRegex(redis.ResponseError, "start it again, or run torc PROMOTE", reader.mget, keys)
+            return sent
+
+        lose_site(b"a" * 60_000)
+        self.assertIn("finished its last batch", torc(standby, "standby", servers(source), code=3))
+        self.assertTrue(set(reader.mget(keys)) == {b"a" * 60_000})
+        self.assertNotIn("finished its last batch", torc(standby, "standby", servers(source), code=3))
+
+        source.nodes[0].start().await_ready()
+        sent, lost = lose_site(b"b" * 60_000), time.time()
+        until(lambda: standby.nodes[0].status()["ring"]["standby_lag_ms"] > 3_000, 30, "the lag shows the loss")
+        self.assertTrue(sent < seconds_of(json.loads(torc(standby, "-json", "promote"))["time"]) < lost)
+        self.assertTrue(set(reader.mget(keys)) == {b"b" * 60_000})
 
 
 class Backups(Base):

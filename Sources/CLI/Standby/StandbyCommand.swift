@@ -18,9 +18,15 @@ final class StandbyCommand {
     private lazy var configuration: StandbyConfiguration = StandbyConfiguration(of: ring, printer: printer)
     private var isFollowing: Bool = false
 
-    init(_ options: StandbyOptions, at place: RingPlace, of source: RingPlace, printer: Printer) throws(CLIError) {
+    init(_ options: StandbyOptions, at place: RingPlace, printer: Printer, findSource: () throws(CLIError) -> RingPlace)
+        throws(CLIError)
+    {
+        (self.options, ring, self.printer) = (options, try StandbyRing(place), printer)
+        do throws(CLIError) { source = try findSource() } catch {
+            if try ring.finishAbandonedBatch() { printer.line("the standby has finished its last batch, and serves reads") }
+            throw error
+        }
         guard place.id != source.id else { throw .refused("that is the same ring: name the standby with -server") }
-        (self.options, ring, self.source, self.printer) = (options, try StandbyRing(place), source, printer)
     }
 
     func run() throws(CLIError) -> ExitCode {

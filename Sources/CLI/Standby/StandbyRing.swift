@@ -1,3 +1,4 @@
+import Glibc
 import TorcBase
 import TorcModel
 import TorcProtocol
@@ -12,6 +13,8 @@ final class StandbyRing {
     private static let requestBytes: Int = 4 << 20
     private static let storedBytesMax: Int = Limits.valueBytesMax - (1 << 20)
     private static let troubleMax: Duration = .seconds(60)
+    /// A follower that is not in the middle of a step writes the state at least once a second.
+    private static let abandonedAfterSeconds: UInt32 = 3
 
     let place: RingPlace
     let configuration: ConfigurationClient
@@ -68,6 +71,20 @@ final class StandbyRing {
         }
         steps[Int(state.stepsDone)].kind = .repeatedChanges
         _ = try finish(steps, releasing: state.phase != .partial)
+    }
+
+    /// Releases the readers that a dead follower has left waiting. It leaves a running follower alone.
+    /// - Returns: false if there was no such batch.
+    func finishAbandonedBatch() throws(CLIError) -> Bool {
+        guard let known = state, known.stepsDone < known.stepCount, [.consistent, .final].contains(known.phase),
+            try mode() == .yes
+        else { return false }
+        sleep(Self.abandonedAfterSeconds)
+        try reload()
+        guard state?.serial == known.serial else { return false }
+        try takeOver()
+        try update { ($0.stepCount, $0.stepsDone) = (0, 0) }
+        return state?.phase != .copying
     }
 
     /// - Parameter next: the state once the steps are taken.

@@ -9,7 +9,8 @@ import TorcWire
 /// Invariant: a shard has a record in `Space.hold` from its first write of a batch until all shards have all of that batch. The record
 /// is in the log, so every copy and every later leader knows of it.
 final class MirrorHold: ServingPart {
-    static let reason: String = "this standby has only a part of a copy or of a change; torc STANDBY must finish it"
+    static let reason: String =
+        "this standby has only a part of a copy or of a change; if torc STANDBY has stopped, start it again, or run torc PROMOTE"
     /// Readers wait beyond their timeout only while the follower's writes keep coming.
     private static let patience: Duration = .seconds(3)
 
