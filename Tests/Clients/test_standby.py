@@ -329,6 +329,41 @@ class Loss(Base):
         self.assertTrue(set(reader.mget(keys)) == {b"b" * 60_000})
 
 
+class Garbage(Base):
+    def ask(self, node, method, path, body=None):
+        with contextlib.closing(http.client.HTTPConnection(*node.address, timeout=30)) as connection:
+            connection.request(method, path, body, {"Content-Type": "application/octet-stream"})
+            response = connection.getresponse()
+            self.assertLess(response.status, 300)
+            return response.read()
+
+    def leave_page(self, node, value):
+        """Begins to restore a collection in slot 5, and never sends its head."""
+        name = b"{\xff}\x04" + self.ask(node, "POST", "/cluster/ids?slot=5", b"") + bytes(4)
+        self.ask(node, "POST", "/cluster/pages?slot=5", struct.pack(f"<II20s17xI{len(value)}s", 1, 20, name, len(value), value))
+
+    def test_a_promoted_standby_collects_the_pages_without_a_head_and_no_others(self):
+        source, standby = self.make_ring(1), self.make_ring(3)
+        client, file = self.enterContext(connect(source.nodes[0])), pathlib.Path(folder("torc-backup."), "file")
+        fill_with_every_type(client)
+        torc(source, "backup", file)
+        client.flushall()
+        fill_with_every_type(self.enterContext(connect(source.nodes[0], db=1)))
+        self.leave_page(source.nodes[0], b"orphan of the copy")
+        follower = self.start(standby, "standby", servers(source))
+        torc(source, "restore", file, "-merge")
+        self.leave_page(source.nodes[0], b"orphan of the feed")
+
+        def orphans():
+            return self.ask(standby.nodes[0], "GET", "/cluster/slots/5").count(b"orphan of the")
+
+        until(lambda: orphans() == 2, 30, "the standby has both pages")
+        follower.stop()
+        torc(standby, "promote", "-force")
+        until(lambda: orphans() == 0, 30, "the pages are collected")
+        self.assertEqual(content(standby.nodes[0]), content(source.nodes[0]))
+
+
 class Backups(Base):
     def test_a_backup_of_a_standby_has_whole_transactions_on_one_shard_and_on_several(self):
         source, target = self.make_ring(1), self.make_ring(1)

@@ -38,7 +38,7 @@ final class StandbyCommand {
                 while !Interruption.isRequested {
                     // No part of a change is applied while the rest could still be lost with the source.
                     let queue: FeedQueue = try FeedQueue(awaitsPoints: true)
-                    try follow(FeedTap(of: source, from: progress.take(), into: queue), watcher)
+                    try follow(FeedTap(of: source, from: progress.take(), filter: .ofStandby, into: queue), watcher)
                     if !Interruption.isRequested {
                         printer.error("the standby's data does not fit the changes, so it is copied again")
                     }
@@ -163,13 +163,16 @@ final class StandbyCommand {
         try send()
         write.changes = [Space.functionsName, Space.functionsSHAName].map { MirrorChange(.delete, of: $0, in: Space.scriptSlot) }
         try send()
+        var orphans: OrphanedPages = OrphanedPages()
         try snapshot.forEachEntry { item, slot throws(CLIError) in
+            if let id = item.pagesID(in: slot) { orphans.add(id, isHead: item.entry.isCollection, in: slot) }
             write.changes.append(MirrorChange(.set(item.entry.content), of: item.key, in: slot, expiry: item.entry.expiry))
             bytes += 16 + item.key.count + item.entry.value.count
             if bytes >= Self.copyBytes { try send() }
         } progress: {
             progress.show($0, bytes: total)
         }
+        write.changes += orphans.markers()
         try send()
     }
 }

@@ -181,6 +181,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case showHeldCopies = "show-held-copies"
     case cutHeldShards = "cut-held-shards"
     case cutPastBatches = "cut-past-batches"
+    case collectMirroredGarbage = "collect-mirrored-garbage"
 
     // Key locks
     case servePastKeyLocks = "serve-past-key-locks"

@@ -18,6 +18,12 @@ package struct MirrorChange: Equatable, Sendable {
         (self.slot, self.name, self.action, self.expiry) = (slot, name, action, expiry)
     }
 
+    /// Whether a standby gets the record of that name: those of backups, and the garbage markers.
+    package static func carries(_ name: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+        SlotPiece.carries(name, in: slot)
+            || Space(of: name, in: slot) == .garbage && name.count == Space.prefixBytes + CollectionID.bytes
+    }
+
     /// Roughly what it takes on the wire.
     package var size: Int {
         switch action {
@@ -84,6 +90,6 @@ extension MirrorChange: WireFormat {
             action = .patch(patches, isCollection: kind == 4)
         default: throw .invalid("change")
         }
-        guard name.withUnsafeBytes({ SlotPiece.carries($0, in: slot) }), slot.mayHold(name) else { throw .invalid("name") }
+        guard name.withUnsafeBytes({ Self.carries($0, in: slot) }), slot.mayHold(name) else { throw .invalid("name") }
     }
 }

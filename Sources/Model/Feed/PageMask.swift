@@ -17,10 +17,12 @@ package struct PageMask: Equatable, Sendable {
         content.head?.id.map { content.renumbered(translate($0)) } ?? content
     }
 
-    /// Changes only the name of a page.
+    /// Changes only the name of a page or a garbage marker.
     package func translate(name: [UInt8], in slot: Slot) -> [UInt8] {
-        guard Space(of: name, in: slot) == .pages, let id = name.withUnsafeBytes(CollectionID.init(ofName:)) else { return name }
-        return translate(id).name(ofPage: name, in: slot)
+        guard let space = Space(of: name, in: slot), space == .pages || space == .garbage,
+            let id = name.withUnsafeBytes(CollectionID.init(ofName:))
+        else { return name }
+        return space == .pages ? translate(id).name(ofPage: name, in: slot) : translate(id).name(in: .garbage, of: slot)
     }
 }
 

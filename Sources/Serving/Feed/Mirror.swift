@@ -11,6 +11,8 @@ import TorcWire
 /// the leader's memory is enough for that.
 final class Mirror: ServingPart {
     private static let reason: String = "this ring has just become a standby, and takes no writes"
+    /// The value of the source's garbage markers: a reservation that ran out at time 0. The `GarbageCollector` ends none in a standby.
+    private static let dormantMarker: [UInt8] = [UInt8](repeating: 0, count: 8)
 
     private(set) lazy var hold: MirrorHold = attached(MirrorHold(replicator))
     private var serials: [ShardID: UInt64] = [:]
@@ -74,6 +76,9 @@ final class Mirror: ServingPart {
     }
 
     private func effect(of change: MirrorChange, named name: [UInt8], in write: MirrorWrite) -> LogEntry.Change? {
+        if change.action != .delete, Space(of: name, in: change.slot) == .garbage {
+            return .set(value: Self.dormantMarker, expiry: nil)
+        }
         switch change.action {
         case .delete: return .delete
         case .set(let content): return .set(write.mask.translate(content), expiry: change.expiry)

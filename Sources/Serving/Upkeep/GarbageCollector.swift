@@ -104,7 +104,10 @@ final class GarbageCollector: ServingPart {
         var reader = ByteReader(entry.value)
         if let time = try? Timestamp(from: &reader) {
             // A restore is writing these pages. An empty value tells it that it has missed its deadline.
-            if time <= wallTime { changes.append(.init(key: name, change: .set(value: [], expiry: nil))) }
+            // In a standby they are the source's pages, which may still get their head.
+            if time <= wallTime, service.parameters.standby != .yes || has(.collectMirroredGarbage) {
+                changes.append(.init(key: name, change: .set(value: [], expiry: nil)))
+            }
             return true
         }
         let prefix = id.name(in: .pages, of: slot)

@@ -16,6 +16,7 @@ final class StandbyTests: XCTestCase {
         var slot: Slot { Slot(key: key) }
         var configuration: Configuration { world.checks.model(of: slot)!.latest! }
         var leader: Int { world.node(named: configuration.primary.node)!.number }
+        var isPromoted = false
         private var client = 0
 
         init(_ defect: Defect?) {
@@ -29,7 +30,8 @@ final class StandbyTests: XCTestCase {
             -> Outcome?
         {
             let slot = slot ?? self.slot
-            for node in world.nodes { node.process?.service.parameters = Parameters([Parameter(.init(.standby), 1)]) }
+            let parameters = Parameters(isPromoted ? [] : [Parameter(.init(.standby), 1)])
+            for node in world.nodes { node.process?.service.parameters = parameters }
             var outcome: Outcome?
             ring[client].receive { $0.coordinator.ask(operation, of: key, in: slot, consistency: level) { outcome = $0 } }
             for _ in 0..<1_000 where outcome == nil { world.run(for: .milliseconds(3)) }
@@ -165,6 +167,25 @@ final class StandbyTests: XCTestCase {
         XCTAssertTrue(scene.world.run(upTo: .seconds(1)) { outcome != nil })
         guard case .found(let entry)? = outcome else { return XCTFail("\(String(describing: outcome))") }
         XCTAssertEqual(entry.value, [3])
+    }
+
+    func test_garbageOfTheSource_isCollectedOnlyAfterAPromotion() {
+        for defect in [nil, Defect.collectMirroredGarbage] {
+            var scene = Scene(defect)
+            let (id, slot) = (CollectionID(version: Version(epoch: 1, sequence: 1), number: 0), scene.slot)
+            let (marker, page) = (id.name(in: .garbage, of: slot), id.name(in: .pages, of: slot) + [0, 0, 0, 1])
+            var write = MirrorWrite(.changes, mask: PageMask(high: 1, low: 1))
+            write.changes = [marker, page].map { MirrorChange(.set(.plain([])), of: $0, in: slot) }
+            write.epoch = scene.configuration.epoch
+            scene.ask(.mirror(write), of: [])
+            func keepsPages() -> Bool {
+                _ = scene.value
+                return !scene.world.run(upTo: .seconds(10)) { !scene.ring[scene.leader].hasRecords(of: [.pages, .garbage], in: slot) }
+            }
+            XCTAssertEqual(keepsPages(), defect == nil)
+            scene.isPromoted = true
+            XCTAssertFalse(keepsPages())
+        }
     }
 
     func test_writeOfAClient_isRefusedByTheLeader() {
