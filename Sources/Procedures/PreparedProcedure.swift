@@ -11,6 +11,8 @@ package final class PreparedProcedure {
     private var untried: [ScriptCache.Item] = []
     /// True if one of its scripts was sent before, and has not finished a run for this node yet.
     package private(set) var repeatsUntriedScript: Bool = false
+    /// Is called once, by `note`.
+    package var onOutcome: ((Outcome) -> Void)?
 
     package var hasUntriedScript: Bool { !untried.isEmpty }
 
@@ -65,6 +67,7 @@ package final class PreparedProcedure {
     }
 
     package func note(_ outcome: Outcome) {
+        onOutcome.take()?(outcome)
         switch outcome {
         case .written, .answer: for item in untried { item.hasRun = true }
         default: break

@@ -34,7 +34,6 @@ extension RedisConversation {
             refuse(refusal)
             return .taken
         }
-        if case .procedure(let call) = step, let transaction = call.transaction { FlushWatch.observe(transaction, of: self) }
         switch step {
         case .answered: say(reply: writer.output, command: session.hasRejected ? nil : session.lastCommand)
         case .closing:

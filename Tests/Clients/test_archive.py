@@ -196,15 +196,16 @@ class Restores(Base):
 
     def test_history_lists_the_flushes_of_a_transaction_at_exec(self):
         client = self.enterContext(connect(self.ring.nodes[1], single_connection_client=True))
-        for command in "MULTI,FLUSHALL,DISCARD,MULTI,FLUSHDB,EXEC,MULTI,SELECT 7,FLUSHDB,SWAPDB 1 2,EXEC".split(","):
+        undone = "MULTI,FLUSHALL,DISCARD,WATCH k,SET k 1,MULTI,FLUSHALL,EXEC"
+        for command in f"{undone},MULTI,FLUSHDB,EXEC,MULTI,SELECT 7,FLUSHDB,SWAPDB 1 2,EXEC,WATCH k,MULTI,SWAPDB 3 4,EXEC".split(","):
             client.connection.send_command(*command.split())
             client.connection.read_response()
 
         def listed():
             return sorted(re.findall(rf"Z  (.+) by default at {HOST}:\d+", torc(self.ring, "history")))
 
-        until(lambda: len(listed()) >= 3, 20, "the flushes are listed")
-        self.assertEqual(listed(), ["FLUSHDB of database 0", "FLUSHDB of database 7", "SWAPDB 1 2"])
+        until(lambda: "SWAPDB 3 4" in listed(), 20, "the flushes are listed")
+        self.assertEqual(listed(), ["FLUSHDB of database 0", "FLUSHDB of database 7", "SWAPDB 1 2", "SWAPDB 3 4"])
 
     def test_the_runbook_undoes_a_flushall(self):
         zero, one = (self.enterContext(connect(self.ring.nodes[1], db=db)) for db in (0, 1))

@@ -1,11 +1,12 @@
 import TorcConnections
 import TorcModel
+import TorcProcedures
 import TorcRedis
 
 /// Reports each FLUSHDB, FLUSHALL and SWAPDB. The reported time lies before the command takes effect, so an archive can go back to it.
 ///
 /// A client's own commands are reported when they are sent on, since they may take effect though their reply is lost. What a script runs
-/// is known only from its reply.
+/// is known only from its reply, and so is whether WATCH has aborted a transaction.
 enum FlushWatch {
     private static let flushDatabase: Int = place(of: "flushdb")
     private static let flushAll: Int = place(of: "flushall")
@@ -20,17 +21,28 @@ enum FlushWatch {
         guard place == flushDatabase || place == flushAll || place == swap, conversation.session.queueDatabase == nil else {
             return
         }
-        report(command, in: conversation.session.database, of: conversation)
+        makeReport(of: [(command, conversation.session.database)], by: conversation)?()
     }
 
-    /// Reports the queued commands at EXEC.
-    static func observe(_ transaction: QueuedTransaction, of conversation: RedisConversation) {
-        for (command, database) in transaction.flushes { report(command, in: database, of: conversation) }
+    /// Reports the queued commands of a transaction that is being sent, unless WATCH aborts it.
+    static func observe(_ prepared: PreparedProcedure, of conversation: RedisConversation) {
+        guard let flushes = prepared.call.transaction?.flushes, let report = makeReport(of: flushes, by: conversation) else {
+            return
+        }
+        guard !prepared.call.expectations.isEmpty else { return report() }
+        prepared.onOutcome = { if case .aborted = $0 {} else { report() } }
     }
 
-    private static func report(_ command: RESPCommand, in database: Database, of conversation: RedisConversation) {
-        guard let text = text(of: command, database: database.number), let ring = conversation.clients.ring else { return }
-        ring.noteFlush(text, at: ring.time, user: conversation.user.prefix(userBytesMax).text, address: conversation.address)
+    /// - Returns: a function that reports the commands with the present time.
+    private static func makeReport(of flushes: [(command: RESPCommand, database: Database)], by conversation: RedisConversation)
+        -> (() -> Void)?
+    {
+        guard !flushes.isEmpty, let ring = conversation.clients.ring else { return nil }
+        let texts: [String] = flushes.compactMap { text(of: $0.command, database: $0.database.number) }
+        let (time, user, address): (Timestamp, String, String) = (
+            ring.time, conversation.user.prefix(userBytesMax).text, conversation.address
+        )
+        return { for text in texts { ring.noteFlush(text, at: time, user: user, address: address) } }
     }
 
     /// Reports what the scripts of a procedure have run.

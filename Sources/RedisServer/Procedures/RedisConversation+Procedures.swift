@@ -130,6 +130,7 @@ extension RedisConversation {
     }
 
     private func send(_ prepared: PreparedProcedure, to slot: Slot) {
+        FlushWatch.observe(prepared, of: self)
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
         let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite
         var procedure: Procedure = prepared.procedure
