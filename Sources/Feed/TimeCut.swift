@@ -8,6 +8,7 @@ import TorcModel
 /// Invariant: a prefix has no effect of a transaction that is left out. So it ends early if the leaders' clocks disagree on their order.
 package struct TimeCut {
     private let end: Timestamp
+    private let defect: Defect?
     private var leftOut: Set<UInt64> = []
     /// The logs whose prefix has ended, and the transaction that has last prepared each lock, as far as the spans have been passed.
     private var ended: Set<FeedPosition.Log> = []
@@ -16,8 +17,8 @@ package struct TimeCut {
     /// - Parameters:
     ///   - time: it is rounded down to a tenth of a second.
     ///   - spans: all from one consistent point to a later one.
-    package init(before time: Timestamp, in spans: [FeedSpan]) {
-        end = FeedSpan.tick(of: time)
+    package init(before time: Timestamp, in spans: [FeedSpan], defect: Defect? = nil) {
+        (end, self.defect) = (FeedSpan.tick(of: time), defect)
         var count: Int
         repeat {
             count = leftOut.count
@@ -44,13 +45,22 @@ package struct TimeCut {
         case .plain: break
         case .prepare(let lock, let transaction):
             transactions[lock] = transaction
-            if ended.contains(span.log) { leftOut.insert(transaction) }
+            if ended.contains(span.log), !has(.keepLatePrepares) { leftOut.insert(transaction) }
             if span.bytes > 0, leftOut.contains(transaction) { ended.insert(span.log) }
         case .apply(let lock):
             guard let transaction = transactions[lock] else { break }
-            guard leftOut.contains(transaction) else { return true }
+            guard leftOut.contains(transaction) else { return !has(.dropLateEffects) || !ended.contains(span.log) }
+            if has(.passLeftOutEffects) { return false }
             ended.insert(span.log)
         }
         return !ended.contains(span.log)
+    }
+
+    private func has(_ defect: Defect) -> Bool {
+        #if DEFECTS
+            self.defect == defect
+        #else
+            false
+        #endif
     }
 }

@@ -23,7 +23,7 @@ package final class FeedTail: ReplicationPart {
     }
 
     /// At a start, for a stored record that says `isKept`.
-    func restore() { entries = entries ?? Backlog(limits: Self.bytesMax...Self.bytesMax) }
+    func restore() { if !has(.forgetFeedTail) { entries = entries ?? Backlog(limits: Self.bytesMax...Self.bytesMax) } }
 
     func add(_ entry: LogEntry, of shard: ShardID) {
         entries?.add(entry, of: shard)
@@ -34,6 +34,6 @@ package final class FeedTail: ReplicationPart {
     /// How far the shard's log may be trimmed, up to `version`.
     @inline(never)
     func trimmable(of shard: ShardID, through version: Version) -> Version {
-        isKept ? min(version, released[shard] ?? .zero) : version
+        isKept && !has(.trimFeedTail) ? min(version, released[shard] ?? .zero) : version
     }
 }

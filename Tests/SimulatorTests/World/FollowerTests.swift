@@ -22,20 +22,31 @@ final class FollowerTests: XCTestCase {
         XCTAssertGreaterThan(junctions, 0)
     }
 
+    private let rings: [(seed: UInt64, nodes: Int, layout: FaultKind)] = [(1, 1, .shard), (3, 3, .shard), (2, 5, .reshape)]
+
+    private func runWithPowerCuts(_ ring: (seed: UInt64, nodes: Int, layout: FaultKind), _ defect: Defect? = nil) -> World {
+        var request = PlanRequest(seed: ring.seed)
+        (request.faults, request.nodes, request.span) = ([.across, ring.layout, .feed], ring.nodes, .seconds(15))
+        var plan = Plan.made(by: request)
+        (plan.settings.replication.backlogBytesMax, plan.settings.replication.defect) = (Limits.backlogBytesMax, defect)
+        plan.steps = [3, 9].flatMap { [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)] }
+        let world = World(plan)
+        XCTAssertNil(world.run(), "seed \(ring.seed)")
+        return world
+    }
+
     func test_follower_outlastsPowerCutsOfTheWholeRing_withoutAGap() throws {
-        for (seed, nodes, layout): (UInt64, Int, FaultKind) in [(1, 1, .shard), (3, 3, .shard), (2, 5, .reshape)] {
-            var request = PlanRequest(seed: seed)
-            (request.faults, request.nodes, request.span) = ([.across, layout, .feed], nodes, .seconds(15))
-            var plan = Plan.made(by: request)
-            plan.settings.replication.backlogBytesMax = Limits.backlogBytesMax
-            plan.steps = [3, 9].flatMap {
-                [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)]
-            }
-            let world = World(plan)
-            XCTAssertNil(world.run(), "seed \(seed)")
+        for ring in rings {
+            let world = runWithPowerCuts(ring)
             let follower = try XCTUnwrap(world.follower)
-            XCTAssertEqual(follower.gapCount, 0, "seed \(seed)")
-            XCTAssertGreaterThan(follower.pointCount, 30, "seed \(seed)")
+            XCTAssertEqual(follower.gapCount, 0, "seed \(ring.seed)")
+            XCTAssertGreaterThan(follower.pointCount, 30, "seed \(ring.seed)")
+        }
+    }
+
+    func test_follower_withoutTheTailOfTheLog_hasAGapAfterAPowerCut() {
+        for defect in [Defect.trimFeedTail, .forgetFeedTail] {
+            XCTAssertTrue(rings.contains { runWithPowerCuts($0, defect).follower?.gapCount ?? 0 > 0 }, defect.rawValue)
         }
     }
 }

@@ -11,8 +11,8 @@ package struct DefectHunt: Sendable {
     package static let seedsMax: UInt64 = 1_000
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
-    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `StandbyTests` and
-    /// `DegradedNodeTests`.
+    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `StandbyTests`,
+    /// `FollowerTests` and `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -24,7 +24,8 @@ package struct DefectHunt: Sendable {
         .forgetLoadedExpiries, .abandonParkedRequests, .ignoreDegradedNodes, .judgeNodesAlone, .degradeMajorities, .skipProbation,
         .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
-        .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage,
+        .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
+        .forgetFeedTail,
     ]
 
     package let defect: Defect

@@ -115,7 +115,8 @@ final class FeedWorkload: SideWorkload {
     private func checkTimeCuts(of chunks: [FeedChunk], from start: BackupWorkload.Content) {
         let spans: [FeedSpan] = chunks.flatMap(\.spans)
         for time in Set(spans.map(\.time)).sorted().dropFirst() {
-            var (cut, state): (TimeCut, BackupWorkload.Content) = (TimeCut(before: time, in: spans), start)
+            var cut: TimeCut = TimeCut(before: time, in: spans, defect: world.plan.settings.replication.defect)
+            var state: BackupWorkload.Content = start
             let records: [FeedRecord] = chunks.flatMap { (try? cut.applied(to: $0).decodedRecords()) ?? [] }
             if !records.isEmpty { timeCutCount += 1 }
             for record in records where record.kind != .flush && !apply(record, to: &state) {
