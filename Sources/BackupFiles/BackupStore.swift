@@ -14,6 +14,8 @@ package final class BackupStore {
 
     package convenience init(keyFile: String) throws(CLIError) { self.init(keys: try BackupKeys(file: keyFile)) }
 
+    package var encrypts: Bool { keys != nil }
+
     /// The size of a file with so many bytes of content.
     package func size(for count: UInt64) -> UInt64 { keys == nil ? count : EncryptingSink.size(for: count) }
 

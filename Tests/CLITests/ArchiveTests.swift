@@ -1,4 +1,5 @@
 import Foundation
+import TorcCrypto
 import TorcFeed
 import TorcModel
 import XCTest
@@ -10,6 +11,7 @@ import XCTest
 final class ArchiveTests: XCTestCase {
     private let key = Array("k".utf8)
     private var folder = ""
+    private var store = BackupStore()
 
     override func setUpWithError() throws {
         folder = NSTemporaryDirectory() + "torc-archive-\(UUID())"
@@ -18,7 +20,7 @@ final class ArchiveTests: XCTestCase {
 
     override func tearDownWithError() throws { try FileManager.default.removeItem(atPath: folder) }
 
-    private func archive() throws -> Archive { try Archive(folder, in: BackupStore()) }
+    private func archive() throws -> Archive { try Archive(folder, in: store) }
     private func second(_ number: Int) -> Timestamp { Timestamp(milliseconds: UInt64(number) * 1_000) }
 
     private func chunk(_ number: Int, isConsistent: Bool = true) -> FeedChunk {
@@ -39,7 +41,7 @@ final class ArchiveTests: XCTestCase {
         var start = chunk(1)
         start.isStart = true
         try writer.add(start)
-        let file = try BackupFile.create("\(folder)/\(SegmentName.ofSnapshot(writer.nextSnapshot))")
+        let file = try store.create("\(folder)/\(SegmentName.ofSnapshot(writer.nextSnapshot))")
         var backup = try BackupWriter(BackupHead(ring: "r", time: second(1), slots: UInt32(Slot.count)), write: file.write)
         for slot in Slot.all { try backup.add(SlotPiece(slot: slot, kind: .first, isLast: true, version: .zero)) }
         try backup.finish()
@@ -109,6 +111,41 @@ final class ArchiveTests: XCTestCase {
         XCTAssertFalse(try archive().state(at: .at(second(3))).needsTrialRun)
         XCTAssertTrue(try archive().state(at: .at(second(4))).needsTrialRun)
         assertRefuses(second(4), saying: "its changes do not fit its snapshot")
+    }
+
+    func test_temporaryFiles_showTheValuesOnlyWithoutAKey() throws {
+        let value = [UInt8](repeating: UInt8(ascii: "s"), count: 1 << 20)
+        func countTemporaryFilesWithTheValue() throws -> Int {
+            let paths = try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").map { "/proc/self/fd/\($0)" }
+            return try paths.count { path in
+                let name = (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? ""
+                guard name.contains("/torc-"), name.hasSuffix("(deleted)") else { return false }
+                return try BackupFile.read(path).read(1_000).suffix(100) == value.prefix(100)
+            }
+        }
+        for keys in [nil, BackupKeys(try RingSecret.random(), from: "keys")] {
+            try tearDownWithError()
+            try setUpWithError()
+            store = BackupStore(keys: keys)
+            let (writer, queue) = (try startWriter(), try FeedQueue(encrypts: store.encrypts))
+            // These are more than a restore sorts in memory.
+            for number in 2...34 {
+                let version = Version(epoch: 1, sequence: UInt64(number))
+                let record = FeedRecord(.string, of: key, in: Slot(key: key), at: version, value: value)
+                let large = FeedChunk([record], endingAt: chunk(number).progress, point: chunk(number).point)
+                try writer.add(large)
+                if number == 2 { try queue.add(large) }
+            }
+            try writer.flush()
+            let state = try archive().state(at: .latest)
+            XCTAssertEqual(try countTemporaryFilesWithTheValue(), keys == nil ? 2 : 0)
+            var values = [try XCTUnwrap(queue.take().flatMap(BackupReader.decode) as FeedChunk?).decodedRecords()[0].value]
+            try state.forEachEntry { item, _ in
+                values.append(item.entry.value)
+            } progress: { _ in
+            }
+            XCTAssertTrue(values == [value, value])
+        }
     }
 
     func test_writer_goesOnWhereTheFilesEnd_andSegmentsOfTwoWritersAreRefused() throws {

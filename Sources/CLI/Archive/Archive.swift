@@ -44,7 +44,7 @@ final class Archive {
         let searched: [SegmentName] = Array(segments.drop { $0 != candidates.first })
         let selection: Selection = try select(time, isInclusive: wanted == .latest, in: searched)
         let base: BackupChain = try BackupChain([BackupStore.path(of: SegmentName.ofSnapshot(snapshot), in: folder)], in: store)
-        let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder, asOf: selection.time)
+        let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder, asOf: selection.time, encrypts: store.encrypts)
         try forEachChunk(of: segments, ring: base.head.ring, in: selection, replay.add)
         return replay
     }

@@ -18,6 +18,7 @@ final class ArchiveCommand {
     private let place: RingPlace
     private let printer: Printer
     private let filter: FeedFilter
+    private let queue: FeedQueue
     private let writer: ArchiveWriter
     private let lock: BackupFile?
     private var job: SnapshotJob?
@@ -33,6 +34,7 @@ final class ArchiveCommand {
         filter = FeedFilter(skipping: Set(options.skipped.map { UInt8($0) }))
         lock = S3Location.isLocation(options.folder) ? nil : try Self.claim(options.folder)
         let archive: Archive = try Archive(options.folder, in: BackupStore(keyFile: options.backup.keyFile))
+        queue = try FeedQueue(encrypts: archive.store.encrypts)
         writer = try ArchiveWriter(archive, ring: place.id, skipping: filter.skipped, isLocked: lock != nil)
         // A running archive stores its next segment first, so it is this one that gives up.
         if lock == nil, !archive.catalog.isEmpty { flushAt += Self.segmentSpan + .seconds(1) }
@@ -60,7 +62,7 @@ final class ArchiveCommand {
     }
 
     func run() throws(CLIError) -> ExitCode {
-        let tap: FeedTap = try FeedTap(of: place, from: writer.progress, filter: filter, into: FeedQueue())
+        let tap: FeedTap = try FeedTap(of: place, from: writer.progress, filter: filter, into: queue)
         defer { job?.cancel() }
         return try Interruption.watch { () throws(CLIError) in
             while !Interruption.isRequested {

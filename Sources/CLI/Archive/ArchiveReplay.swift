@@ -1,3 +1,4 @@
+import TorcBackupFiles
 import TorcBase
 import TorcFeed
 import TorcModel
@@ -15,6 +16,7 @@ final class ArchiveReplay: SavedState {
     private let base: BackupChain
     private let versions: [Version]
     private let spool: Spool
+    private let cipher: ScratchCipher
     /// By slot: where its changes are in the spool, and those that follow them.
     private var extents: [[Range<Int>]] = Array(repeating: [], count: Slot.count)
     private var buffers: [ByteWriter] = Array(repeating: ByteWriter(), count: Slot.count)
@@ -22,7 +24,8 @@ final class ArchiveReplay: SavedState {
     /// The version of each database's last flush.
     private var flushes: [UInt8: Version] = [:]
 
-    init(over base: BackupChain, named name: String, asOf time: Timestamp) throws(CLIError) {
+    init(over base: BackupChain, named name: String, asOf time: Timestamp, encrypts: Bool) throws(CLIError) {
+        cipher = ScratchCipher(encrypts: encrypts)
         (self.base, self.name, versions, spool) = (base, name, base.versions, try Spool())
         head = BackupHead(ring: base.head.ring, time: time, slots: base.head.slots)
         needsTrialRun = base.needsTrialRun
@@ -47,8 +50,9 @@ final class ArchiveReplay: SavedState {
         bufferedBytes += chunk.records.count
         guard bufferedBytes >= Self.bufferedBytesMax else { return }
         for index in buffers.indices where buffers[index].count > 0 {
-            extents[index].append(spool.end..<spool.end + buffers[index].count)
-            exchange(&buffers[index], with: ByteWriter()).bytes.withUnsafeBytes(spool.append)
+            let piece: [UInt8] = try cipher.seal(exchange(&buffers[index], with: ByteWriter()).bytes)
+            extents[index].append(spool.end..<spool.end + piece.count)
+            piece.withUnsafeBytes(spool.append)
         }
         bufferedBytes = 0
         try spool.check()
@@ -98,7 +102,7 @@ final class ArchiveReplay: SavedState {
 
     private func forEachRecord(in slot: Slot, _ body: (FeedRecord) throws(CLIError) -> Void) throws(CLIError) {
         for extent in extents[slot.index] + [0..<0] {
-            var reader: ByteReader = ByteReader(extent.isEmpty ? buffers[slot.index].bytes : try spool.read(extent))
+            var reader: ByteReader = ByteReader(extent.isEmpty ? buffers[slot.index].bytes : try cipher.open(spool.read(extent)))
             while !reader.isAtEnd {
                 guard let record: FeedRecord = try? reader.read() else { throw damage }
                 try body(record)
