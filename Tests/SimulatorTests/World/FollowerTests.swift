@@ -29,7 +29,9 @@ final class FollowerTests: XCTestCase {
         (request.faults, request.nodes, request.span) = ([.across, ring.layout, .feed], ring.nodes, .seconds(15))
         var plan = Plan.made(by: request)
         (plan.settings.replication.backlogBytesMax, plan.settings.replication.defect) = (Limits.backlogBytesMax, defect)
-        plan.steps = [3, 9].flatMap { [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)] }
+        plan.steps = [3, 9].flatMap {
+            [Step(at: .seconds($0), fault: .powerAll), Step(at: .seconds($0 + 1), fault: .restartAll)]
+        }
         let world = World(plan)
         XCTAssertNil(world.run(), "seed \(ring.seed)")
         return world

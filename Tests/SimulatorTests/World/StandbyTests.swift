@@ -180,7 +180,9 @@ final class StandbyTests: XCTestCase {
             scene.ask(.mirror(write), of: [])
             func keepsPages() -> Bool {
                 _ = scene.value
-                return !scene.world.run(upTo: .seconds(10)) { !scene.ring[scene.leader].hasRecords(of: [.pages, .garbage], in: slot) }
+                return !scene.world.run(upTo: .seconds(10)) {
+                    !scene.ring[scene.leader].hasRecords(of: [.pages, .garbage], in: slot)
+                }
             }
             XCTAssertEqual(keepsPages(), defect == nil)
             scene.isPromoted = true
