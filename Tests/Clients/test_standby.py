@@ -376,13 +376,14 @@ class Backups(Base):
                 if is_done.wait(0.25):
                     return
 
+        writer.mset(dict.fromkeys(keys, "first"))
         for count in 3, 5:
             standby, thread, seen = self.make_ring(count), threading.Thread(target=write, daemon=True), set()
+            standby.await_settled()
             follower = self.start(standby, "standby", servers(source))
             is_done.clear()
             self.addCleanup(is_done.set)
             thread.start()
-            until(lambda standby=standby: standby.nodes[0].status()["ring"]["keys"], 60, "the first transaction arrives")
             for _ in range(8):
                 torc(standby, "backup", file, "-rate", 0)
                 torc(target, "restore", file, "-flush")
