@@ -67,7 +67,9 @@ package final class OpenReads {
             let mayWrite: Bool = if case .script(let kind) = info.kind { !kind.isReadOnly } else { info.isWrite }
             guard mayWrite else { return true }
             guard comparesSlots, database == .zero else { return Self.allHashes(of: command, satisfy: isFree) }
-            return (try? info.slot(of: command, in: database)).map { isFree(Self.hash(of: $0)) } ?? false
+            guard let reach = try? info.reach(of: command, in: database) else { return false }
+            guard reach.spansSlots else { return isFree(Self.hash(of: reach.slot)) }
+            return info.keys(of: command).allSatisfy { isFree(Self.hash(of: Slot(key: $0))) }
         }
     }
 

@@ -41,6 +41,7 @@ final class OpenReadsTests: XCTestCase {
     func test_orderBySlot_holdsTheWholeSlot_inDatabaseZeroOnly() {
         XCTAssertTrue(holds("del {k}lock", behind: "get {k}data", comparesSlots: true))
         XCTAssertTrue(holds("del a k", behind: "get k", comparesSlots: true))
+        XCTAssertFalse(holds("del a b", behind: "get k", comparesSlots: true))
         XCTAssertFalse(holds("eval text 1 a", behind: "get k", comparesSlots: true))
         XCTAssertFalse(holds("del a", behind: "get k", comparesSlots: true, in: Database(number: 1)))
         XCTAssertTrue(holds("del k", behind: "get k", comparesSlots: true, in: Database(number: 1)))

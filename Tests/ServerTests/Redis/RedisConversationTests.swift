@@ -43,6 +43,7 @@ final class RedisConversationTests: RedisTestCase {
     }
 
     func test_commands_areSubmittedInTheirOrder_withoutWaitingForAnswers() throws {
+        clients.layout = .oneShard
         let client = try connect()
         for number in 0..<100 { client.send("SET {t}\(number) x\r\nGET {t}\(number)\r\n") }
         run { self.sink.pending.count == 200 }
@@ -51,9 +52,9 @@ final class RedisConversationTests: RedisTestCase {
     }
 
     func test_commandOfSeveralSlots_whereOnePartFails_saysSo_andTheNextIsAnswered() throws {
-        put(["a", "b"])
+        put(["a", "b", "c", "d"])
         let client = try connect()
-        client.send("MGET a b {a}c\r\nDEL a b\r\nGET a\r\n")
+        client.send("MGET a b {a}c\r\nDEL c d\r\nGET a\r\n")
         run { self.sink.pending.count == 5 }
         guard case .procedure(let first) = sink.pending[0].operation else { return XCTFail("no procedure") }
         XCTAssertEqual(first.commands, [RESPCommand(["MGET", "a", "{a}c"].map { Array($0.utf8) })])
