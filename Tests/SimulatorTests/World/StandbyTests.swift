@@ -53,13 +53,13 @@ final class StandbyTests: XCTestCase {
         }
 
         /// Asks for the lock that a backup takes on each shard of a larger ring.
-        func lockForCut() -> Version? {
+        func lockForCut() -> (ticket: Version, slot: Slot)? {
             let cover = ring[client].process!.replicator.cover(of: 0..<Slot.count)[0]
             var fetch = SlotFetch(
                 for: TransactionID(startedAt: Timestamp(milliseconds: 1), request: RequestID(origin: 1, number: 1)))
             (fetch.isShared, fetch.isBrief, fetch.span) = (true, true, cover.span)
             guard case .answer(.fetched(let answer))? = ask(.crossSlot(.fetch(fetch)), of: [], in: cover.slot) else { return nil }
-            return answer.ticket
+            return (answer.ticket, cover.slot)
         }
 
         func openCut() -> Cut {
@@ -146,10 +146,14 @@ final class StandbyTests: XCTestCase {
     func test_lockOfABackup_endsWhenABatchBegins() throws {
         for defect in [nil, Defect.cutPastBatches] {
             let scene = Scene(defect)
-            let (cut, ticket) = (scene.openCut(), try XCTUnwrap(scene.lockForCut()))
+            let (cut, lock) = (scene.openCut(), try XCTUnwrap(scene.lockForCut()))
             scene.mirror(1, serial: 1, epoch: scene.configuration.epoch, as: .leading)
-            let outcome = scene.ask(.crossSlot(.markCut(ticket, cut.number)), of: [], in: Slot(0))
-            if case .written? = outcome { XCTAssertNotNil(defect) } else { XCTAssertNil(defect) }
+            let outcome = scene.ask(.crossSlot(.markCut(lock.ticket, cut.number)), of: [], in: lock.slot)
+            switch outcome {
+            case .refused(.interrupted): XCTAssertNil(defect)
+            case .written: XCTAssertNotNil(defect)
+            default: XCTFail("\(String(describing: outcome))")
+            }
         }
     }
 
