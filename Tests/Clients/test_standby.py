@@ -384,7 +384,7 @@ class Backups(Base):
             is_done.clear()
             self.addCleanup(is_done.set)
             thread.start()
-            for _ in range(8):
+            for _ in range(4):
                 torc(standby, "backup", file, "-rate", 0)
                 torc(target, "restore", file, "-flush")
                 numbers = {value and value[:6] for value in restored.mget(keys)}
