@@ -8,6 +8,8 @@ import TorcProtocol
 /// Invariant: no key is written twice. So what nobody said the fate of is simply sent again.
 final class KeyWriter: PageSink {
     private static let batchBytes: Int = 512 << 10
+    /// A request of pages may have no more. It suits keys too: a leader may take all open requests in one turn, which must stay short.
+    private static let batchEntriesMax: Int = HTTPPagesRequest.countMax
 
     private let ring: RingLine
     private let posts: ParallelPosts
@@ -65,10 +67,7 @@ final class KeyWriter: PageSink {
         try append(item, in: Space(of: item.key, in: slot) == nil ? nil : slot, isPart: false)
     }
 
-    func addPart(_ item: KeyedEntry, in slot: Slot) throws(CLIError) {
-        if count >= HTTPPagesRequest.countMax { try flush() }
-        try append(item, in: slot, isPart: true)
-    }
+    func addPart(_ item: KeyedEntry, in slot: Slot) throws(CLIError) { try append(item, in: slot, isPart: true) }
 
     /// What a lost answer had reserved runs out by itself.
     func reserve(_ count: Int, in slot: Slot) throws(CLIError) -> [CollectionID] {
@@ -83,7 +82,7 @@ final class KeyWriter: PageSink {
     }
 
     private func append(_ item: KeyedEntry, in slot: Slot?, isPart: Bool) throws(CLIError) {
-        if slot != self.slot || isPart != areParts { try flush() }
+        if slot != self.slot || isPart != areParts || count >= Self.batchEntriesMax { try flush() }
         (self.slot, areParts) = (slot, isPart)
         // A request has room for any entry, but not for more than that.
         if count > 0, next.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }

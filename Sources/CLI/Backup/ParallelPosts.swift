@@ -8,9 +8,8 @@ final class ParallelPosts {
         let ring: RingLine
     }
 
-    /// Enough to keep a leader busy while earlier requests wait for the disks. With much more in flight, many entries commit in a
-    /// later segment of the write-ahead log, and are written twice.
-    private static let openMax: Int = 4
+    /// Enough to keep a leader busy while earlier requests wait for the disks. More would only delay the ring's other clients.
+    private static let openMax: Int = 16
 
     private let connect: () -> RingLine
     private var idle: [RingLine] = []

@@ -3,6 +3,8 @@ struct DiskTuning: Sendable {
     var rocks = RocksTuning()
     /// A segment of the log that has so many is followed by another.
     var segmentBytes = 16 << 20
+    /// While megabytes of entries are pending, a segment may be this many times as long.
+    var segmentGrowthMax: Int = 1
     /// So many bytes may wait to be written by the next sync. Beyond, whoever appends writes them: a disk that stands still is
     /// not to fill the memory.
     var waitingBytesMax = 64 << 20
@@ -54,6 +56,7 @@ extension DiskTuning {
     init(diskBytes: UInt64) {
         func part(_ share: UInt64, of usual: Int) -> Int { min(usual, max(Int(clamping: diskBytes / share), 1 << 20)) }
         segmentBytes = part(128, of: segmentBytes)
+        segmentGrowthMax = part(128, of: 4 * segmentBytes) / segmentBytes
         writeBackBytes = part(128, of: writeBackBytes)
         checkpointLogBytes = part(64, of: checkpointLogBytes)
         flushBytes = part(32, of: flushBytes)

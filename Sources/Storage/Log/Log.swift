@@ -23,6 +23,7 @@ final class Log: Sendable {
         /// Of the segment that the last appended batch goes to.
         var appendedBytes: Int = LogSegment.headBytes
         var appendedCount: Int = 0
+        var repeatedBytes: Int = 0
         /// Whether the next batch begins a segment. Only an append changes it.
         var isFull: Bool = false
         var written: UInt64
@@ -64,9 +65,12 @@ final class Log: Sendable {
     private static let declinedMax: Int = 64
     /// A node that writes less than this does not need a spare.
     private static let growingBatchesMax: Int = 1_024
+    /// Each segment repeats the entries that were pending at its start. It is made longer until they are only this fraction of it.
+    private static let repeatedFraction: Int = 8
 
     let folder: String
     private let segmentBytes: Int
+    private let segmentBytesMax: Int
     private let waitingBytesMax: Int
     private let isWrittenBySync: Bool
     private let directWriter: DirectWriter?
@@ -86,7 +90,7 @@ final class Log: Sendable {
     ) throws(FileSystem.Failure) {
         self.folder = folder
         self.isWrittenBySync = isWrittenBySync
-        segmentBytes = tuning.segmentBytes
+        (segmentBytes, segmentBytesMax) = (tuning.segmentBytes, tuning.segmentBytes * tuning.segmentGrowthMax)
         waitingBytesMax = tuning.waitingBytesMax
         onStep = tuning.onStep
         directWriter = isWrittenBySync && tuning.allowsDirectWrites ? DirectWriter(observer: tuning.onDirectWrite) : nil
@@ -128,12 +132,14 @@ final class Log: Sendable {
     /// Puts the batch, which is empty afterwards, behind all others; syncs nothing.
     func append(_ batch: inout LogBatch) throws(StorageFailure) {
         guard batch.isFrame else { throw .tooLarge }
-        let bytes: Int = batch.count
+        let (bytes, repeated): (Int, Int) = (batch.count, batch.repeatedBytes)
         batch.beginsSegment = state.withLock { state in
-            if state.isFull { (state.appendedBytes, state.appendedCount) = (LogSegment.headBytes, 0) }
+            if state.isFull { (state.appendedBytes, state.appendedCount, state.repeatedBytes) = (LogSegment.headBytes, 0, 0) }
             state.appendedBytes += bytes
             state.appendedCount += 1
-            let isFull: Bool = state.appendedBytes >= segmentBytes || state.wantsSpare && !spares.isEmpty
+            state.repeatedBytes += repeated
+            let wanted: Int = min(max(segmentBytes, state.repeatedBytes * Self.repeatedFraction), segmentBytesMax)
+            let isFull: Bool = state.appendedBytes >= wanted || state.wantsSpare && !spares.isEmpty
             return exchange(&state.isFull, with: isFull)
         }
         do throws(FileSystem.Failure) {

@@ -7,6 +7,8 @@ struct LogBatch {
     private(set) var output: Output = Output([UInt8](repeating: 0, count: LogFrame.headBytes))
     /// True if it is to be the first of a new segment.
     var beginsSegment: Bool = false
+    /// The size of the entries that it applies and has to repeat, because they were put in an earlier segment.
+    private(set) var repeatedBytes: Int = 0
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
     private static let largeBytes: Int = 16 << 20
@@ -24,6 +26,7 @@ struct LogBatch {
     }
 
     mutating func removeAll() {
+        repeatedBytes = 0
         output.removeAll(keptMax: Self.bytesKept)
         output.bytes.append(contentsOf: repeatElement(0, count: LogFrame.headBytes))
     }
@@ -136,6 +139,7 @@ struct LogBatch {
             }
             if !isInSegment { writer.writeFramed(entry) }
         }
+        if !isInSegment { repeatedBytes += entry.size }
     }
 
     /// - Precondition: `SparseWords.lengths` contains its length.

@@ -45,6 +45,35 @@ final class LogReplayTests: XCTestCase {
         XCTAssertEqual(store.logBytes - before, LogFrame.headBytes + 11)
     }
 
+    /// Ten entries are always pending, and a segment of the usual length holds twenty.
+    func test_manyPendingEntries_lengthenSegments_soThatFewAreWrittenTwice() throws {
+        let (count, pending, bytes): (UInt64, UInt64, Int) = (400, 10, 5_000)
+        func loggedShare(growth: Int) throws -> Double {
+            let folder = try TemporaryFolder()
+            var tuning = withoutCheckpoints
+            (tuning.segmentBytes, tuning.segmentGrowthMax) = (20 * bytes, growth)
+            let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
+            let entries = (1...count).map { logEntry(5 * $0 + 1, key: Array("\($0)".utf8), bytes: bytes) }
+            for index in entries.indices {
+                store.apply(.append(entries[index], slot(1)))
+                if index >= pending { store.apply(.apply(entries[index - Int(pending)], slot(1), keepsRequest: false)) }
+                _ = store.commit(mustSync: false)
+            }
+            let logged = store.logBytes
+            store.close()
+            let reopened = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
+            defer { reopened.close() }
+            XCTAssertEqual(try reopened.entries(of: slot(1), bytesMax: 100_000).count, Int(count - pending))
+            let sizes = LogSegment.firsts(in: folder.file("log")).compactMap {
+                FileSystem.size(of: folder.file("log/\(LogSegment.name(first: $0))"))
+            }
+            XCTAssertLessThan(sizes.max() ?? .max, (20 * growth + 3) * bytes)
+            return Double(logged) / Double(Int(count) * bytes)
+        }
+        XCTAssertGreaterThan(try loggedShare(growth: 1), 1.5)
+        XCTAssertLessThan(try loggedShare(growth: 4), 1.2)
+    }
+
     func test_patches_logAFewBytes_andAStartReplaysThem() throws {
         let folder = try TemporaryFolder()
         let store = try DiskStore(path: folder.path, policy: .never, tuning: withoutCheckpoints, wake: {})
