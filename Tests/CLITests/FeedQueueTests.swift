@@ -26,6 +26,15 @@ final class FeedQueueTests: XCTestCase {
         XCTAssertEqual(try add(chunk("a"), chunk("b", isStart: true), chunk("c"), to: FeedQueue()), "abc")
     }
 
+    func test_queueThatIsNeverEmpty_freesWhatWasTaken() throws {
+        let queue = try FeedQueue(awaitsPoints: true, fileBytes: 500)
+        XCTAssertEqual(try add(chunk("0"), to: queue), "")
+        for number in 1...200 {
+            XCTAssertEqual(try add(chunk(".", isConsistent: true), chunk("\(number)"), to: queue), "\(number - 1).")
+            XCTAssertLessThan(queue.storedBytes, 1_500)
+        }
+    }
+
     func test_chunksOfAStandby_waitForAConsistentPoint_andAreDroppedAtAGap() throws {
         let queue = try FeedQueue(awaitsPoints: true)
         XCTAssertEqual(try add(chunk("a", isConsistent: true), chunk("b"), chunk("c", isConsistent: false), to: queue), "a")
