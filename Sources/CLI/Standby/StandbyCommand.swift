@@ -22,11 +22,17 @@ final class StandbyCommand {
         throws(CLIError)
     {
         (self.options, ring, self.printer) = (options, try StandbyRing(place), printer)
-        do throws(CLIError) { source = try findSource() } catch {
+        do throws(CLIError) {
+            let found: RingPlace = try findSource()
+            guard place.id != found.id else { throw .refused("that is the same ring: name the standby with -server") }
+            // These refuse a ring or a user that cannot take part, before anything is changed.
+            try found.checkCanBeFollowed()
+            _ = try FeedClient(found).start()
+            source = found
+        } catch {
             if try ring.finishAbandonedBatch() { printer.line("the standby has finished its last batch, and serves reads") }
             throw error
         }
-        guard place.id != source.id else { throw .refused("that is the same ring: name the standby with -server") }
     }
 
     func run() throws(CLIError) -> ExitCode {
@@ -54,9 +60,7 @@ final class StandbyCommand {
 
     /// - Returns: where to go on; nil if a snapshot is needed.
     private func prepare() throws(CLIError) -> FeedProgress? {
-        // These refuse a ring or a user that cannot take part, before anything is changed.
-        try source.checkCanBeFollowed()
-        for place in [source, ring.place] { _ = try FeedClient(place).start() }
+        _ = try FeedClient(ring.place).start()
         if let state = ring.state, state.source == source.id, state.phase != .promoted, try ring.mode() == .yes {
             try ring.takeOver()
             guard let state = ring.state, state.phase != .copying else { return nil }
