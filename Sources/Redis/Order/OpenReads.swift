@@ -27,7 +27,7 @@ package final class OpenReads {
 
     // MARK: Reads
 
-    /// Does nothing for a write, as its overloads do.
+    /// Each `note` records a read, and ignores a write.
     package func note(_ request: RequestView, behind open: Range<UInt64>) {
         if !request.isWrite { note(behind: open) { allHashes(of: request, satisfy: $0) } }
     }
@@ -87,7 +87,7 @@ package final class OpenReads {
 
     // MARK: What a request touches
 
-    /// False also if the keys are unknown, as for its overloads.
+    /// Each `allHashes` returns false if the request's keys are unknown.
     @inline(__always)
     private func allHashes(of request: RequestView, satisfy test: (UInt64) -> Bool) -> Bool {
         switch request.kind {

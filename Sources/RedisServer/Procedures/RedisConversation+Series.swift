@@ -64,7 +64,7 @@ extension RedisConversation {
     /// Sends a command on strings together with the rest of its pipeline, as one procedure.
     /// - Returns: false if they are no burst, and nothing was done.
     func sendBurst(from command: RESPCommand, _ info: CommandInfo, to slot: Slot) -> Bool {
-        let wasHeld: Bool = HeldWrite.isResuming(in: self)
+        let wasHeld: Bool = session.consistency != .one && HeldWrite.isResuming(in: self)
         guard mayBeBurst || wasHeld, mayGather, info.isForSeries, command.size < Limits.largeValueBytes else { return false }
         let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
         gather(into: series) { count, isAll in wasHeld || count >= Self.seriesCountMin && isAll }
