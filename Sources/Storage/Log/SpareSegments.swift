@@ -13,13 +13,14 @@ final class SpareSegments: Sendable {
     /// About as many as one checkpoint frees; more are removed.
     private let countMax: Int
     private let segmentBytes: Int
+    private let growthMax: Int
     private let folder: String
     private let state: Mutex<(paths: [String], lastNumber: Int)> = Mutex(([], 0))
 
     /// Takes over what an earlier process has left.
     /// - Parameter uncached: drop the files from the page cache, since the kernel declines direct writes to cached pages.
     init(folder: String, tuning: DiskTuning, uncached: Bool) {
-        (self.folder, segmentBytes) = (folder, tuning.segmentBytes)
+        (self.folder, segmentBytes, growthMax) = (folder, tuning.segmentBytes, tuning.segmentGrowthMax)
         countMax = max(4, tuning.checkpointLogBytes / segmentBytes)
         for name in FileSystem.names(in: folder) where name.hasSuffix(Self.suffix) {
             // Other files are nobody's business.
@@ -52,9 +53,10 @@ final class SpareSegments: Sendable {
         }
     }
 
-    /// A file whose last batch was large is of no use.
+    /// A file whose last batch was large is of no use. Of segments that have grown, only a few are kept.
     private func adopt(_ path: String, uncached: Bool) {
-        guard let size = FileSystem.size(of: path), size >= segmentBytes, size <= 2 * segmentBytes else {
+        let growth: Int = state.withLock { $0.paths.count } < countMax / growthMax ? growthMax : 1
+        guard let size = FileSystem.size(of: path), size >= segmentBytes, size <= (growth + 1) * segmentBytes else {
             return FileSystem.remove(path)
         }
         add(path, zeroing: LogSegment.headBytes, uncached: uncached)

@@ -252,6 +252,18 @@ final class LogRecoveryTests: XCTestCase {
         XCTAssertEqual(sizes(".seg").count, 2)
     }
 
+    func test_spares_ofGrownSegments_areFewer() throws {
+        let folder = try TemporaryFolder()
+        var tuning = DiskTuning.tiny
+        (tuning.segmentGrowthMax, tuning.checkpointLogBytes) = (4, 12 * tuning.segmentBytes)
+        let spares = SpareSegments(folder: folder.path, tuning: tuning, uncached: false)
+        for _ in 0..<12 {
+            try FileSystem.writeZeros(4 * tuning.segmentBytes + 100, to: folder.file("old"), uncached: false)
+            spares.recycle(folder.file("old"), uncached: false)
+        }
+        XCTAssertEqual(FileSystem.names(in: folder.path).count { $0.hasSuffix(".spare") }, 3)
+    }
+
     func test_run_cutAnywhereBehindWhatWasSynced_findsThePrefixAndGoesOn() throws {
         let base = try TemporaryFolder()
         let folder = base.file("log")
