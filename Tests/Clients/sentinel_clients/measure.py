@@ -13,6 +13,7 @@ from .failover import REAL_CLIENTS, Failover
 FAULTS = (Failover.kill, Failover.pause, Failover.cut)
 LABELS = {
     'redis-py': 'redis-py 8.2', 'celery': 'Celery 5.6', 'redis-rb': "Ruby's redis 4.8", 'sidekiq': 'Sidekiq 6.4',
+    'redis-rb-replica': "Ruby's redis 4.8, reading from a replica",
     'predis': 'Predis 1.1', 'phpredis': 'phpredis 5.3', 'haproxy-votes': 'HAProxy 2.6, votes',
     'haproxy-votes-100ms': 'HAProxy 2.6, votes, tuned', 'haproxy-role': 'HAProxy 2.6, `role:master`',
 }
@@ -34,7 +35,7 @@ def main():
     parser = argparse.ArgumentParser('scripts/bench sentinel', description=__doc__)
     parser.add_argument('-bin', default=settings.binaries, help='the folder of torc-node (default .build/tests/release)')
     parser.add_argument('-runs', type=int, default=3, help='how often each fault happens (default 3)')
-    parser.add_argument('-database', type=int, default=1, help='the database that the clients use (default 1)')
+    parser.add_argument('-database', type=int, default=0, help='the database that the clients use (default 0)')
     asked = parser.parse_args()
     settings.binaries = os.path.abspath(asked.bin)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(number, processes.end_by_signal)
