@@ -3,9 +3,11 @@
 import argparse
 import random
 import re
+import shutil
 import signal
 import statistics
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import processes
@@ -14,13 +16,13 @@ from processes import Redis, Ring, Server, folder, until
 from tools import Failed
 from wire import Errand, Link, encode, exchange
 
-from .harness import ReferenceRing, positive, processor_seconds, torc
+from .harness import ReferenceRing, positive, processor_seconds, torc, wait_for
 
 SHORT = {"mib": 1, "rounds": 1, "divisor": 100}
-# A name, the number of requests, and further arguments of redis-benchmark.
+# A name, the number of requests, and further arguments of redis-benchmark. The pipelined SETs last for several checkpoints.
 LOADS: list[tuple[str, int, list[str]]] = [
     ("SET", 100_000, ["SET", "key:__rand_int__", "v" * 100]),
-    ("SET, pipelines of 16", 1_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
+    ("SET, pipelines of 16", 3_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
     ("HSET of one hash, pipelines of 16", 400_000, ["-P", "16", "HSET", "hash", "field:__rand_int__", "v" * 100]),
 ]
 
@@ -84,11 +86,34 @@ def fill(server: Server, mib: int, size: int) -> None:
         exchange([Errand(link, requests, len(requests))], 300)
 
 
-def load_seconds(saved: Redis) -> float:
-    loaded: Redis = Redis("--dir", saved.folder)
-    found: re.Match[str] = until(lambda: re.search(r"DB loaded from disk: ([\d.]+)", Path(loaded.out).read_text()), 600, "Redis has loaded")
-    loaded.end()
-    return float(found[1])
+def redis_seconds(saved: Redis) -> tuple[float, float]:
+    """Seconds until Redis has loaded its file, and until two replicas have its data too."""
+    master: Redis = Redis("--dir", saved.folder, "--repl-diskless-sync-max-replicas", "2")
+    found: re.Match[str] = until(lambda: re.search(r"DB loaded from disk: ([\d.]+)", Path(master.out).read_text()), 600, "Redis has loaded")
+    replicas: list[Redis] = [Redis(), Redis()]
+    began: float = time.monotonic()
+    for replica in replicas:
+        replica.ask("REPLICAOF", processes.HOST, master.port)
+    wait_for("the replicas are in sync", lambda: all("Finished with success" in Path(each.out).read_text() for each in replicas), 600, 0.05)
+    synced: float = time.monotonic() - began
+    for server in master, *replicas:
+        server.end()
+    for replica in replicas:
+        shutil.rmtree(replica.folder)
+    return float(found[1]), float(found[1]) + synced
+
+
+def disk_seconds(files: Path) -> float:
+    """How long the disk takes for three copies of the snapshot, the least that three nodes on it have to write."""
+    snapshot: Path = max(files.glob("snapshot-*"), key=lambda path: path.stat().st_size)
+    home: str = folder("torc-copies.")
+    commands: list[list[str]] = [["dd", f"if={snapshot}", f"of={home}/{number}", "bs=4M", "conv=fdatasync"] for number in range(3)]
+    began: float = time.monotonic()
+    with ThreadPoolExecutor(len(commands)) as pool:
+        list(pool.map(finish, commands))
+    seconds: float = time.monotonic() - began
+    shutil.rmtree(home)
+    return seconds
 
 
 def restore(files: Path, nodes: int) -> tuple[float, float, float]:
@@ -109,9 +134,12 @@ def measure_restore(options: argparse.Namespace) -> None:
     archive, files = start_archive(source, "-rate", "0")
     archive.end(signal.SIGINT)
     source.close()
-    runs: list[tuple[float, ...]] = [(load_seconds(peer), *restore(files, 3), *restore(files, 1)) for _ in range(options.rounds)]
-    redis, *figures = map(statistics.median, zip(*runs, strict=True))
+    runs: list[tuple[float, ...]] = [
+        (*redis_seconds(peer), disk_seconds(files), *restore(files, 3), *restore(files, 1)) for _ in range(options.rounds)
+    ]
+    redis, replicated, disk, *figures = map(statistics.median, zip(*runs, strict=True))
     print(f"{options.mib} MiB in values of {options.value} bytes: Redis loads them in {redis:.1f} s")
+    print(f"its two replicas have them after {replicated:.1f} s; the disk writes three copies in {disk:.1f} s")
     for label, (seconds, cpu, busiest) in ("three nodes", figures[:3]), ("a lone node", figures[3:]):
         print(f"restore to {label}: {seconds:.1f} s, {seconds / max(redis, 0.001):.1f} times that; the nodes' CPU {cpu:.1f} s, the busiest's {busiest:.1f} s")
 
