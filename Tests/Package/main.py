@@ -135,6 +135,25 @@ def watch(machines, login):
     step('Prometheus has the nodes and the alerts, and the doctor finds the backup')
 
 
+def start_archive(machine, hosts):
+    servers = ','.join(f'{host}:8081' for host in hosts)
+    machine(f'echo SERVERS={servers} >>/etc/torc/backup.env; systemctl enable --now torc-archive')
+    until(lambda: 'follows' in machine('journalctl --no-pager -u torc-archive'), 120, 'the archive has its snapshot')
+
+
+def check_archive(machine, login, application):
+    """Deletes the application's list, and gets it back from the archive."""
+    before, folder = application.client.lrange('numbers', 0, -1), '/var/backups/torc/archive'
+    moment = time.strftime('%Y-%m-%dT%H:%M:%SZ', time.gmtime(time.time() + 2))
+    until(lambda: 'key' in machine(f'torc verify {folder} -at {moment} 2>/dev/null || true'), 60, 'the archive has that second')
+    application.client.delete('numbers')
+    machine('systemctl stop torc-archive')
+    assert (report := machine(f'torc verify {folder}')).count(' to ') == 1, report
+    machine(f'{login}; torc restore {folder} -at {moment} -merge -no-users -no-settings')
+    assert application.client.lrange('numbers', 0, -1) == before
+    step("the archive's unit has run through all that without a gap, and a deleted list is back")
+
+
 def upgrade(machines, login, application):
     for machine in machines:
         before = machine('systemctl show -p MainPID torc')
@@ -203,6 +222,7 @@ def main(base):
             login = found_ring(machines)
             move_in(machines[0], login, application, [machine.host for machine in machines])
             watch(machines, login)
+            start_archive(machines[0], [machine.host for machine in machines])
             upgrade(machines, login, application)
             add_machine(machines[0], fourth, login)
             application.is_over.set()
@@ -210,6 +230,7 @@ def main(base):
             lost = set(application.acknowledged) - set(map(int, application.client.lrange('numbers', 0, -1)))
             assert not lost, f'{len(lost)} writes are lost'
             step(f'none of {len(application.acknowledged):,} acknowledged writes is lost')
+            check_archive(machines[0], login, application)
             remove(machines[2])
             share_a_machine(machines[2])
         except Exception:
