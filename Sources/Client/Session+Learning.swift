@@ -29,7 +29,7 @@ extension Session {
         var bytes: [UInt8] = []
         guard (try? request.write(to: &bytes)) != nil else { return }
         var exchange = Exchange(request, bytes: bytes, asker: .session(question))
-        exchange.deadline = now + options.timeout.milliseconds
+        exchange.deadline = newDeadline
         connection.add(exchange)
         startTicking()
     }

@@ -57,6 +57,9 @@ final class Session {
 
     var now: UInt64 { loop.now / 1_000_000 }
 
+    /// For a request that starts now. `now` is rounded down, and no request may time out early.
+    var newDeadline: UInt64 { now + 1 + options.timeout.milliseconds }
+
     var isIdle: Bool { waiting.isEmpty && connections.allSatisfy(\.isIdle) }
 
     var homeConnection: Connection? {
@@ -66,7 +69,7 @@ final class Session {
     /// Takes a request. Its time runs from now.
     func onRequest(_ exchange: Exchange) {
         var exchange = exchange
-        exchange.deadline = now + options.timeout.milliseconds
+        exchange.deadline = newDeadline
         if case .none = home, waiting.isEmpty {
             if let lockout, !mayTry(after: lockout) { return exchange.fail(lockout.error) }
             servers.beginRound()
