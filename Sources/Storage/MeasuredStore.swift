@@ -39,7 +39,7 @@ extension DiskStore: MeasuredStore {
             text.add("torc_disk_size_bytes", .gauge, "Size of the file system of the data folder.", space.total)
             text.add("torc_disk_free_bytes", .gauge, "Free space on that file system.", space.free)
         }
-        if isOpen { database.measure(&text) }
+        gauges.latest.rocks.measure(&text)
     }
 }
 

@@ -26,6 +26,29 @@ final class DiskStoreLogTests: XCTestCase {
         XCTAssertNil(store.failure)
     }
 
+    func test_sizeOnDisk_isMeasuredByTheWriteBackThread_notByWhoeverAsks() throws {
+        let folder = try TemporaryFolder()
+        let mayGoOn = Atomic(false)
+        let isHeld = Atomic(false)
+        let tuning = DiskTuning.tiny { step in
+            while step == .writtenBack, !mayGoOn.load(ordering: .acquiring) {
+                isHeld.store(true, ordering: .releasing)
+                usleep(200)
+            }
+        }
+        let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
+        defer { store.close() }
+        defer { mayGoOn.store(true, ordering: .releasing) }
+        store.put(entry(1, bytes: 1_000), key: Array("key".utf8), in: slot(1))
+        _ = store.commit(mustSync: false)
+        waitUntil("the thread is held") { isHeld.load(ordering: .acquiring) }
+
+        try Data(count: 8 << 20).write(to: URL(fileURLWithPath: "\(folder.path)/log/other"))
+        XCTAssertLessThan(store.diskBytes, 8 << 20)
+        mayGoOn.store(true, ordering: .releasing)
+        waitUntil("the file is counted") { store.diskBytes >= 8 << 20 }
+    }
+
     /// Who writes more than RocksDB takes waits for answers; the loop waits for nothing.
     func test_farBehind_nothingIsDurableUntilThereIsRoom_andCommitReturnsAtOnce() throws {
         for policy in SyncPolicy.allCases {

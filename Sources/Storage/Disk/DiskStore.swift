@@ -72,6 +72,7 @@ package final class DiskStore: Store {
     let writeBack: WriteBack
     private let tidier: Tidier
     private let room: DiskRoom
+    let gauges: DiskGauges
     let wake: @Sendable () -> Void
     private(set) var isOpen = true
     /// What the start found in the log; nil once something has changed.
@@ -122,8 +123,10 @@ package final class DiskStore: Store {
         let tidier = Tidier(tuning.rocks.tidying) { removals in
             (try? database.tidy(removals: removals, isUrgent: room.isShort, fits: room.fits)) ?? true
         }
+        let gauges: DiskGauges = DiskGauges(database, logFolder: log.folder)
         let writeBack = WriteBack(
-            log, stored: opening.stored, last: opening.last, bytes: opening.redo.bytes, room: room, tuning: tuning)
+            log, stored: opening.stored, last: opening.last, bytes: opening.redo.bytes, room: room, gauges: gauges, tuning: tuning
+        )
         self.path = path
         self.database = database
         self.log = log
@@ -132,6 +135,7 @@ package final class DiskStore: Store {
         directSync = DirectSync(log, thread, times)
         self.tidier = tidier
         self.room = room
+        self.gauges = gauges
         self.writeBack = writeBack
         self.wake = wake
         table = opening.table

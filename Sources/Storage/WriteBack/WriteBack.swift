@@ -55,6 +55,7 @@ final class WriteBack: Sendable {
     private let log: Log
     private let room: DiskRoom
     private let tuning: DiskTuning
+    private let gauges: DiskGauges
     private let state: Monitor<State>
     private let isTableFull: Atomic<Bool> = Atomic(false)
     private let thread = Thread()
@@ -67,10 +68,11 @@ final class WriteBack: Sendable {
     ///   - stored: the last batch that is in the database.
     ///   - last: with which the log ended at the start; of what is up to there the database may have parts.
     ///   - bytes: of the log, from behind `stored` to `last`.
-    init(_ log: Log, stored: UInt64, last: UInt64, bytes: Int, room: DiskRoom, tuning: DiskTuning) {
+    init(_ log: Log, stored: UInt64, last: UInt64, bytes: Int, room: DiskRoom, gauges: DiskGauges, tuning: DiskTuning) {
         self.log = log
         self.room = room
         self.tuning = tuning
+        self.gauges = gauges
         replayedTo = last
         storedBatch = Atomic(stored)
         let due: timespec = timespec.now.adding(.milliseconds(tuning.writeBackSeconds * 1_000))
@@ -108,6 +110,7 @@ final class WriteBack: Sendable {
     func start(
         _ database: RocksDatabase, after delay: Duration, noteRemovals: @escaping @Sendable (Int) -> Void,
         onRead: @escaping @Sendable (Int) -> Void, onFailure: @escaping @Sendable (StorageFailure) -> Void
+        gauges.refresh(database)
     ) -> StoreError? {
         thread.start(isPatient: tuning.rocks.isPatient) { [self] in
             hold(database, for: delay)
