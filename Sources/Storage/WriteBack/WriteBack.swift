@@ -34,6 +34,7 @@ final class WriteBack: Sendable {
         var end: timespec?
         /// The thread has ended; nobody reads the log any more.
         var isOver = false
+        var burst: BurstWatch
     }
 
     private enum Task {
@@ -54,8 +55,8 @@ final class WriteBack: Sendable {
 
     private let log: Log
     private let room: DiskRoom
-    private let tuning: DiskTuning
     private let gauges: DiskGauges
+    private let tuning: DiskTuning
     private let state: Monitor<State>
     private let isTableFull: Atomic<Bool> = Atomic(false)
     private let thread = Thread()
@@ -71,12 +72,13 @@ final class WriteBack: Sendable {
     init(_ log: Log, stored: UInt64, last: UInt64, bytes: Int, room: DiskRoom, gauges: DiskGauges, tuning: DiskTuning) {
         self.log = log
         self.room = room
-        self.tuning = tuning
         self.gauges = gauges
+        self.tuning = tuning
         replayedTo = last
         storedBatch = Atomic(stored)
         let due: timespec = timespec.now.adding(.milliseconds(tuning.writeBackSeconds * 1_000))
-        state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes)))
+        let burst: BurstWatch = BurstWatch(behindBytesMax: tuning.behindBytesMax)
+        state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes), burst: burst))
     }
 
     /// Every batch up to here is in the database.
@@ -91,15 +93,24 @@ final class WriteBack: Sendable {
     /// Asks for a checkpoint after the next read: only what RocksDB has can leave the table.
     func hurry() { isTableFull.store(true, ordering: .relaxed) }
 
-    /// True if checkpoints have to be small and frequent. Far behind the log, writers soon wait for the thread, and a large
+    /// True if memory or disk space waits for the next checkpoint.
+    private var isAwaited: Bool { isTableFull.load(ordering: .relaxed) || !room.isAmple }
+
+    /// True if checkpoints have to be small and frequent. Near the limit of the log, writers soon wait for the thread, and a large
     /// checkpoint would stop them for a second at a time.
     private var isHurried: Bool {
-        isTableFull.load(ordering: .relaxed) || !room.isAmple || unreadBytes > tuning.behindBytesMax / 2
+        isAwaited || unreadBytes > max(tuning.behindBytesMax / 2, tuning.behindBytesMax - tuning.checkpointBytes)
+    }
+
+    private var yieldsToBurst: Bool {
+        guard tuning.rocks.isPatient, !isAwaited else { return false }
+        return state.withLock { $0.burst.wantsPause(logBytes: $0.noted, unreadBytes: $0.noted - $0.read, at: .now) }
     }
 
     /// What no table file has yet, and what RocksDB has to merge.
     private func look(_ database: RocksDatabase) {
         room.look(waiting: state.withLock { $0.noted } - flushed.load(ordering: .relaxed) + database.mergeSpaceBytes)
+        gauges.refresh(database)
     }
 
     /// Starts the thread. Returns what went wrong.
@@ -110,7 +121,6 @@ final class WriteBack: Sendable {
     func start(
         _ database: RocksDatabase, after delay: Duration, noteRemovals: @escaping @Sendable (Int) -> Void,
         onRead: @escaping @Sendable (Int) -> Void, onFailure: @escaping @Sendable (StorageFailure) -> Void
-        gauges.refresh(database)
     ) -> StoreError? {
         thread.start(isPatient: tuning.rocks.isPatient) { [self] in
             hold(database, for: delay)
@@ -124,6 +134,7 @@ final class WriteBack: Sendable {
                 noteCheckpoint: { [self] in noteCheckpoint(stored: $0) },
                 mayGoOn: { [self] in mayGoOn(database) },
                 isHurried: { [self] in isHurried },
+                isAwaited: { [self] in isAwaited },
                 noteFlush: { [self] in flushed.store(state.withLock { $0.written }, ordering: .relaxed) },
                 tail: LogTail(log, behind: last, pieceBytes: tuning.tailPieceBytes),
                 writer: DatabaseWriter(database, behind: last, replayTo: replayedTo, tuning: tuning, noteRemovals: noteRemovals))
@@ -215,13 +226,13 @@ final class WriteBack: Sendable {
         onRead(read)
     }
 
-    /// Waits while RocksDB is behind with merging: the log keeps what it does not get.
+    /// Waits while RocksDB is behind with merging, and during a burst: the log keeps what RocksDB does not get.
     /// - Returns: false: the thread is to end now.
     private func mayGoOn(_ database: RocksDatabase) -> Bool {
         while true {
             let isStopping = state.withLock { state in state.end.map { !timespec.now.isBefore($0) } }
             if let isLate = isStopping { return !isLate }
-            guard database.isBehind else { return true }
+            guard database.isBehind || yieldsToBurst else { return true }
             // The log grows meanwhile.
             look(database)
             rest(milliseconds: Self.lookMilliseconds)

@@ -11,6 +11,8 @@ struct WriteBackWork {
     let mayGoOn: () -> Bool
     /// True if checkpoints must not be put off.
     let isHurried: () -> Bool
+    /// True if that is for memory or disk space.
+    let isAwaited: () -> Bool
     let noteFlush: () -> Void
     var tail: LogTail
     var writer: DatabaseWriter
@@ -23,6 +25,14 @@ struct WriteBackWork {
     /// counts less, as long as a start does not find the write-back too far behind.
     private var patchDiscount: Int { min(max(tuning.behindBytesMax / 2 / tuning.checkpointLogBytes, 1), 2) }
 
+    /// After how much log the next checkpoint is due. It also writes the log entries that are pending at that moment, so even a
+    /// hurried one should cover several times as much.
+    private var gatheredMax: Int {
+        guard isHurried() else { return tuning.checkpointLogBytes }
+        guard !isAwaited() else { return tuning.writeBackBytes }
+        return max(tuning.writeBackBytes, min(4 * writer.entries.bytes, tuning.checkpointBytes / 2))
+    }
+
     /// Reads all of the log that is there, and writes the checkpoints that become due.
     /// - Parameter isCheckpointDue: write one at the end in any case.
     mutating func read(isCheckpointDue: Bool) throws(StorageFailure) {
@@ -33,15 +43,14 @@ struct WriteBackWork {
             ends = log.ends
         }
         while tail.last < ends.synced, mayGoOn() {
-            let (gatheredMax, discount): (Int, Int) =
-                isHurried() ? (tuning.writeBackBytes, 1) : (tuning.checkpointLogBytes, patchDiscount)
+            let (wanted, discount): (Int, Int) = (gatheredMax, isHurried() ? 1 : patchDiscount)
             let patchedBefore: Int = writer.replay.patchedBytes
             var (frameBytes, patched): (Int, Int) = (0, 0)
             try tail.read(upTo: ends.synced, for: writer.replay) { sequence, segment, range throws(StorageFailure) in
                 let isWritten: Bool = try writer.take(sequence, segment, range)
                 frameBytes += LogFrame.headBytes + range.count
                 patched = writer.replay.patchedBytes - patchedBefore
-                return !writer.isFull && gathered + frameBytes + patched / discount < gatheredMax && (!isWritten || mayGoOn())
+                return !writer.isFull && gathered + frameBytes + patched / discount < wanted && (!isWritten || mayGoOn())
             }
             gathered += frameBytes + patched / discount
             noteRead(frameBytes + patched)
