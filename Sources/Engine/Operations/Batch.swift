@@ -49,9 +49,10 @@ package struct Batch {
         return nil
     }
 
-    mutating func run(_ items: [KeyedWrite]) -> WriteAnswer {
+    package mutating func run(_ items: [KeyedWrite]) -> WriteAnswer {
         let start: (mark: Draft.Mark, bytes: Int) = (draft.mark(), bytes)
         var answers: [WriteAnswer] = []
+        answers.reserveCapacity(items.count)
         for (index, item) in items.enumerated() {
             var answer: WriteAnswer = apply(item.write, to: item.key)
             bytes += answer.bytes

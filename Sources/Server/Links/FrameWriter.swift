@@ -29,7 +29,10 @@ struct FrameWriter {
         guard output.count >= Self.sealBytesMin else { return }
         endFrame()
         sealedBytes += output.count
+        // After many small values more of them follow, and a buffer that grows would copy them again and again.
+        let capacity: Int = min(output.bytes.count, Self.sealBytesMin) / 2 * 3
         sealed.append(exchange(&output, with: Output()))
+        output.bytes.reserveCapacity(capacity)
     }
 
     private mutating func endFrame() {

@@ -98,6 +98,7 @@ package final class WritePath: ServingPart {
         if case .crossSlot(.bundle(let step)) = request.operation {
             return service.voter.makeEntry(for: step, request, from: origin, version, replica)
         }
+        if case .batch(let items) = request.operation { return makeEntry(running: items, for: request, version, replica) }
         let computation: Computation = compute(
             request.operation, request.key, in: request.slot, version, replica, as: request.request)
         let entry: LogEntry = LogEntry(
@@ -107,7 +108,24 @@ package final class WritePath: ServingPart {
         return (entry, computation.answer)
     }
 
-    /// Computes any write except a procedure.
+    private func makeEntry(running items: [KeyedWrite], for request: ForwardedRequest, _ version: Version, _ replica: Replica)
+        -> (LogEntry, WriteAnswer)
+    {
+        var items: [KeyedWrite] = items
+        if has(.ignoreExpectations), items.contains(where: { $0.write.condition != .any }) {
+            items = items.map {
+                KeyedWrite(key: $0.key, write: Write($0.write.action, for: $0.write.lifetime, answersOld: $0.write.answersOld))
+            }
+        }
+        let view: ProcedureView = writeSets.begin(version, in: request.slot, of: replica)
+        defer { view.draft.end() }
+        view.batch.runner = executor.runner
+        let answer: WriteAnswer = view.batch.run(items)
+        writeSets.finish(of: replica)
+        return (LogEntry(view.draft, request: request.request, key: request.key, answer: BriefAnswer(answer.remembered)), answer)
+    }
+
+    /// Computes any write except a procedure or a batch.
     func compute(
         _ operation: Operation, _ key: [UInt8], in slot: Slot, _ version: Version, _ replica: Replica,
         as request: RequestID? = nil
@@ -118,11 +136,6 @@ package final class WritePath: ServingPart {
         case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
         case .mirror(let write): return service.mirror.compute(write, in: slot, version, replica)
         case .relocation(let step): return slotLocks.compute(step, in: slot, version, replica)
-        case .batch(let items) where has(.ignoreExpectations) && items.contains { $0.write.condition != .any }:
-            let unconditional: [KeyedWrite] = items.map {
-                KeyedWrite(key: $0.key, write: Write($0.write.action, for: $0.write.lifetime, answersOld: $0.write.answersOld))
-            }
-            return compute(.batch(unconditional), key, in: slot, version, replica)
         default:
             let view = writeSets.begin(version, in: slot, of: replica)
             defer { view.draft.end() }
