@@ -48,17 +48,18 @@ struct BackupBlock: Equatable {
 
     /// - Parameter bytes: all of it.
     /// - Returns: nil: it is damaged.
-    init?(_ bytes: [UInt8]) {
-        let end = bytes.count - Self.checksumBytes
-        guard end >= Self.headBytes else { return nil }
-        var checksum = ByteReader(bytes, in: end..<bytes.count)
-        guard let told = try? checksum.read() as ContentDigest,
-            told == bytes.withUnsafeBytes({ ContentDigest(of: UnsafeRawBufferPointer(rebasing: $0[..<end])) })
-        else { return nil }
-        var reader = ByteReader(bytes, in: 0..<Self.headBytes)
-        guard let kind = (try? reader.readUInt32()).flatMap(Kind.init), let number = try? reader.readUInt32(),
-            let count = try? reader.readUInt32(), count <= Self.plainBytesMax,
-            let plain = Self.expand(bytes, Self.headBytes..<end, to: Int(count))
+    init?(_ bytes: [UInt8]) { self.init(head: Array(bytes.prefix(Self.headBytes)), rest: Array(bytes.dropFirst(Self.headBytes))) }
+
+    init?(head: [UInt8], rest: [UInt8]) {
+        let end: Int = rest.count - Self.checksumBytes
+        guard head.count == Self.headBytes, end >= 0 else { return nil }
+        let checksum: ContentDigest.Running = ContentDigest.Running()
+        head.withUnsafeBytes { checksum.add($0) }
+        rest[..<end].withUnsafeBytes { checksum.add($0) }
+        var (reader, tail): (ByteReader, ByteReader) = (ByteReader(head), ByteReader(rest, in: end..<rest.count))
+        guard (try? tail.read() as ContentDigest) == checksum.digest, let kind = (try? reader.readUInt32()).flatMap(Kind.init),
+            let number = try? reader.readUInt32(), let count = try? reader.readUInt32(), count <= Self.plainBytesMax,
+            let plain = Self.expand(rest, 0..<end, to: Int(count))
         else { return nil }
         self.init(kind: kind, number: number, plain: plain)
     }

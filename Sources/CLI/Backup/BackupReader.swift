@@ -70,7 +70,7 @@ struct BackupReader {
         guard let count = BackupBlock.restBytes(behind: head) else { throw damage(name, number) }
         let rest = try read(count)
         guard rest.count == count else { throw BackupFormat.torn(name) }
-        guard let block = BackupBlock(head + rest), block.number == number else { throw damage(name, number) }
+        guard let block = BackupBlock(head: head, rest: rest), block.number == number else { throw damage(name, number) }
         rest.suffix(BackupBlock.checksumBytes).withUnsafeBytes { checksums.add($0) }
         return block
     }

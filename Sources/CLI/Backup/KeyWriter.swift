@@ -13,7 +13,7 @@ final class KeyWriter: PageSink {
 
     private let ring: RingLine
     private let posts: ParallelPosts
-    /// The entries of the next request, in the form of an `EntryRun`, and their number.
+    /// The body of the next request, in the form of an `EntryRun` whose count is not filled in yet.
     private var next: ByteWriter = ByteWriter()
     private var count: Int = 0
     /// Whose names those in `next` are; nil: they are keys of database 0, which say themselves where they belong.
@@ -86,6 +86,7 @@ final class KeyWriter: PageSink {
         (self.slot, areParts) = (slot, isPart)
         // A request has room for any entry, but not for more than that.
         if count > 0, next.count + item.key.count + item.entry.value.count > Self.batchBytes { try flush() }
+        if count == 0 { next.write(UInt32(0)) }
         next.write(item)
         count += 1
     }
@@ -98,12 +99,11 @@ final class KeyWriter: PageSink {
 
     private func flush() throws(CLIError) {
         guard count > 0 else { return }
-        var writer: ByteWriter = ByteWriter(reserving: next.count + 4)
-        writer.write(UInt32(count))
-        writer.writeRaw(next.bytes)
+        var body: [UInt8] = next.bytes
+        next = ByteWriter(reserving: min(body.count, Self.batchBytes) / 8 * 9)
+        body.withUnsafeMutableBytes { $0.storeBytes(of: UInt32(count).littleEndian, as: UInt32.self) }
         let path = areParts ? HTTPPagesRequest.path : HTTPNodeRequest.entriesPath
-        next.removeAll(keepingCapacity: true)
         count = 0
-        try posts.post(writer.bytes, to: path + (slot.map { "?slot=\($0.index)" } ?? ""))
+        try posts.post(body, to: path + (slot.map { "?slot=\($0.index)" } ?? ""))
     }
 }

@@ -7,7 +7,10 @@ extension ServerLine {
     /// - Parameter body: nil: it has none.
     func ask(_ method: String, _ target: String, _ body: [UInt8]? = nil) throws(CLIError) {
         let length = body.map { "Content-Length: \($0.count)\r\n" } ?? ""
-        try send(Array("\(method) \(target) HTTP/1.1\r\nHost: localhost\r\n\(login)\(length)\r\n".utf8) + (body ?? []))
+        let head: [UInt8] = Array("\(method) \(target) HTTP/1.1\r\nHost: localhost\r\n\(login)\(length)\r\n".utf8)
+        guard let body, body.count >= Limits.largeValueBytes else { return try send(head + (body ?? [])) }
+        post(head)
+        try send(body)
     }
 
     /// - Returns: the body of an answer that succeeded; nil: `410 Gone`.
