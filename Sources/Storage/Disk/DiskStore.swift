@@ -266,6 +266,7 @@ package final class DiskStore: Store {
             redone = nil
         }
         if table.hasOverflowed {
+            writeBack.forbidPauses()
             beginLookUps()
             takeFindings()
         }

@@ -59,6 +59,7 @@ final class WriteBack: Sendable {
     private let tuning: DiskTuning
     private let state: Monitor<State>
     private let isTableFull: Atomic<Bool> = Atomic(false)
+    private let mayPause: Atomic<Bool>
     private let thread = Thread()
     private let storedBatch: Atomic<UInt64>
     /// Bytes of log that are in table files, of those that have come in all.
@@ -76,6 +77,7 @@ final class WriteBack: Sendable {
         self.tuning = tuning
         replayedTo = last
         storedBatch = Atomic(stored)
+        mayPause = Atomic(tuning.rocks.isPatient)
         let due: timespec = timespec.now.adding(.milliseconds(tuning.writeBackSeconds * 1_000))
         let burst: BurstWatch = BurstWatch(behindBytesMax: tuning.behindBytesMax)
         state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes), burst: burst))
@@ -93,6 +95,9 @@ final class WriteBack: Sendable {
     /// Asks for a checkpoint after the next read: only what RocksDB has can leave the table.
     func hurry() { isTableFull.store(true, ordering: .relaxed) }
 
+    /// For a table that has overflowed: its leader stops admitting writes before a pause would end.
+    func forbidPauses() { mayPause.store(false, ordering: .relaxed) }
+
     /// True if memory or disk space waits for the next checkpoint.
     private var isAwaited: Bool { isTableFull.load(ordering: .relaxed) || !room.isAmple }
 
@@ -103,7 +108,7 @@ final class WriteBack: Sendable {
     }
 
     private var yieldsToBurst: Bool {
-        guard tuning.rocks.isPatient, !isAwaited else { return false }
+        guard mayPause.load(ordering: .relaxed), !isAwaited else { return false }
         return state.withLock { $0.burst.wantsPause(logBytes: $0.noted, unreadBytes: $0.noted - $0.read, at: .now) }
     }
 
