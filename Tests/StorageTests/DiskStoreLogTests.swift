@@ -141,6 +141,8 @@ final class DiskStoreLogTests: XCTestCase {
             while isStuck.load(ordering: .acquiring) { usleep(200) }
             checkpoints.add(1, ordering: .relaxed)
         }
+        // Checkpoints are small within `checkpointBytes` of the limit.
+        tuning.checkpointBytes = tuning.behindBytesMax / 2
         tuning.checkpointLogBytes = 1 << 20
         let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
         defer { store.close() }

@@ -30,7 +30,8 @@ struct WriteBackWork {
     private var gatheredMax: Int {
         guard isHurried() else { return tuning.checkpointLogBytes }
         guard !isAwaited() else { return tuning.writeBackBytes }
-        return max(tuning.writeBackBytes, min(4 * writer.entries.bytes, tuning.checkpointBytes / 2))
+        return max(
+            tuning.writeBackBytes, min(4 * writer.entries.bytes, tuning.checkpointBytes / 2, tuning.checkpointLogBytes / 8))
     }
 
     /// Reads all of the log that is there, and writes the checkpoints that become due.
