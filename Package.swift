@@ -142,7 +142,7 @@ let package = Package(
             "TorcStorage",
             on: ["TorcStore", "TorcModel", "TorcBase", "CTorcAIO", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcCrypto", on: ["CTorcOpenSSL"]),
-        layer("TorcUV", on: ["TorcCrypto", "CTorcUV"]),
+        layer("TorcUV", on: ["TorcBase", "TorcCrypto", "CTorcUV"]),
         layer("TorcS3", on: ["TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         // What programs import that were written against the first release.
@@ -232,7 +232,7 @@ let package = Package(
         tests("StorageTests", of: ["TorcTestShards", "TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
         tests("CryptoTests", of: ["TorcCrypto"]),
         tests("S3Tests", of: ["TorcS3"]),
-        tests("UVTests", of: ["TorcUV", "TorcCrypto"]),
+        tests("UVTests", of: ["TorcUV", "TorcBase", "TorcCrypto"]),
         tests(
             "ServerTests",
             of: [

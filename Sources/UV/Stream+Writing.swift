@@ -1,4 +1,5 @@
 import CTorcUV
+import TorcBase
 
 extension Stream {
     /// How much of a shared piece is handed to the system in one turn.
@@ -37,15 +38,16 @@ extension Stream {
         enqueue(UnsafeRawBufferPointer(rebasing: bytes[max(0, Int(taken))...]), writeEnded)
     }
 
-    /// Sends `bytes` after everything before them, without a copy and a part in each turn: for many.
-    package func write(shared bytes: [UInt8]) { write(shared: bytes[...]) }
-
-    package func write(shared bytes: ArraySlice<UInt8>) {
-        guard isOpen, !isBroken, phase != .finishing, !bytes.isEmpty else { return }
-        guard !isShakingHands else { return bytes.withUnsafeBytes { write($0) } }
-        let isFirst = pieces.isEmpty
-        pieces.append(bytes)
-        if isFirst { writePart() }
+    /// Sends the pieces after everything before them, without a copy and a part in each turn.
+    package func write(shared new: [SharedBytes]) {
+        guard isOpen, !isBroken, phase != .finishing else { return }
+        guard !isShakingHands else {
+            for piece in new { piece.withUnsafeBytes { write($0) } }
+            return
+        }
+        let wasIdle: Bool = pieces.isEmpty
+        for piece in new where piece.count > 0 { pieces.append(piece) }
+        if wasIdle, !pieces.isEmpty { writePart() }
     }
 
     /// One allocation: libuv's request, then the bytes.

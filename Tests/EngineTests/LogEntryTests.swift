@@ -197,4 +197,21 @@ final class LogEntryTests: XCTestCase {
             }
         }
     }
+
+    func test_largePackedEntry_isSharedWithTheOutput_whichKeepsItAlive() throws {
+        for (keys, isShared) in [(60, false), (70, true)] {
+            let change = LogEntry.Change.several(
+                (0..<keys).map { .init(key: [UInt8($0)], change: .set(value: value(1_000), expiry: nil)) })
+            var (output, copying) = (Output(), ByteWriter())
+            ByteWriter.append(to: &output) { $0.writeFramed(entry(change)) }
+            // An entry of the same size would reuse the memory of the first one, had that been freed.
+            let other = entry(change, key: Array("yek".utf8))
+            copying.writeFramed(entry(change))
+            XCTAssertEqual(output.hasShared, isShared)
+            XCTAssertFalse(copying.output.hasShared)
+            withExtendedLifetime(other) { XCTAssertTrue(output.whole == copying.bytes) }
+            var reader = ByteReader(Array(output.whole.dropFirst(4)))
+            XCTAssertEqual(try reader.read() as LogEntry, entry(change))
+        }
+    }
 }

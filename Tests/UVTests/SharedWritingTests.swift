@@ -1,5 +1,10 @@
+import TorcBase
 import TorcUV
 import XCTest
+
+extension TorcUV.Stream {
+    func write(shared bytes: [UInt8]) { write(shared: [SharedBytes(bytes[...])]) }
+}
 
 /// Pieces that are written without a copy, a part in each turn.
 final class SharedWritingTests: LoopTestCase {
@@ -24,13 +29,24 @@ final class SharedWritingTests: LoopTestCase {
         var sent: [UInt8] = []
         for number in 0..<3_000 {
             let piece = payload(1 + number * 37 % 2_000, seed: UInt64(number))
-            if number % 3 == 0 { client.write(shared: ([0] + piece).dropFirst()) } else { client.write(piece) }
+            if number % 3 == 0 { client.write(shared: [SharedBytes(([0] + piece).dropFirst())]) } else { client.write(piece) }
             sent += piece
             if number % 500 == 499 { try run { inbox.bytes.count > sent.count - 200_000 } }
         }
         try run { inbox.bytes.count >= sent.count }
         XCTAssertTrue(inbox.bytes == sent)
         XCTAssertEqual(client.writeQueueBytes, 0)
+    }
+
+    func test_severalPiecesAtOnce_someOfThemEmpty_arriveInOrder() throws {
+        let (client, server) = try connectedPair()
+        let inbox = Inbox(of: server)
+        let pieces = [0, 5, 300_000, 0, 70_000, 1, 0].map { payload($0, seed: UInt64($0)) }
+        client.write(shared: [SharedBytes([])])
+        client.write(shared: pieces.map { SharedBytes($0[...]) })
+        client.write([9])
+        try run { inbox.bytes.count == 370_007 }
+        XCTAssertTrue(inbox.bytes == Array(pieces.joined()) + [9])
     }
 
     func test_sharedPiece_whileConnecting_isSentWhenItStands() throws {

@@ -100,6 +100,11 @@ package struct ByteWriter: Sendable {
         writeRaw(count: value.count) { UnsafeMutableRawBufferPointer(start: $0, count: value.count).copyMemory(from: value) }
     }
 
+    /// Copies the bytes only if this writer does not share large fields.
+    package mutating func writeRaw(shared value: SharedBytes) {
+        if sharesLargeFields { output.append(shared: value) } else { value.withUnsafeBytes { output.append($0) } }
+    }
+
     /// Leaves room for a length of 32 bits.
     package mutating func beginLength() -> LengthField {
         write(UInt32(0))

@@ -3,7 +3,7 @@ package struct Output: Sendable {
     /// A large value, and how many of `bytes` come before it.
     private struct Shared {
         let place: Int
-        let value: ArraySlice<UInt8>
+        let value: SharedBytes
     }
 
     /// All but the large values. To be appended to.
@@ -26,16 +26,17 @@ package struct Output: Sendable {
         }
     }
 
-    package mutating func append(shared value: [UInt8]) { append(shared: value[...]) }
+    package mutating func append(shared value: [UInt8]) { append(shared: SharedBytes(value[...])) }
 
-    package mutating func append(shared value: ArraySlice<UInt8>) {
+    package mutating func append(shared value: SharedBytes) {
         append(Shared(place: bytes.count, value: value))
         sharedBytes += value.count
     }
 
     /// Shares a large piece, and copies a small one.
     package mutating func append(slice piece: ArraySlice<UInt8>) {
-        if piece.count >= Limits.largeValueBytes { append(shared: piece) } else { piece.withUnsafeBytes { append($0) } }
+        guard piece.count >= Limits.largeValueBytes else { return piece.withUnsafeBytes { append($0) } }
+        append(shared: SharedBytes(piece))
     }
 
     private mutating func append(_ item: Shared) {
@@ -73,7 +74,7 @@ package struct Output: Sendable {
     }
 
     /// Calls one of the two with each piece, in order.
-    package func forEachPiece(bytes take: (UnsafeRawBufferPointer) -> Void, shared takeShared: (ArraySlice<UInt8>) -> Void) {
+    package func forEachPiece(bytes take: (UnsafeRawBufferPointer) -> Void, shared takeShared: (SharedBytes) -> Void) {
         bytes.withUnsafeBytes { bytes in
             var start = 0
             for item in shared ?? [] {
@@ -88,6 +89,16 @@ package struct Output: Sendable {
     /// Shows each piece, in order.
     package func forEachPiece(_ body: (UnsafeRawBufferPointer) -> Void) {
         forEachPiece(bytes: body, shared: { $0.withUnsafeBytes(body) })
+    }
+
+    /// Each piece, in order and without a copy. Some may be empty.
+    package var pieces: [SharedBytes] {
+        var (all, start): ([SharedBytes], Int) = ([], 0)
+        for item in shared ?? [] {
+            all += [SharedBytes(bytes[start..<item.place]), item.value]
+            start = item.place
+        }
+        return all + [SharedBytes(bytes[start...])]
     }
 
     /// All in one.

@@ -274,7 +274,7 @@ package final class ClientConnection {
 
     private func write(_ output: Output) {
         clients.traffic.noteWrite(output.count)
-        output.forEachPiece(bytes: { stream.write($0) }, shared: { stream.write(shared: $0) })
+        output.forEachPiece(bytes: { stream.write($0) }, shared: { stream.write(shared: [$0]) })
         countUnread()
     }
 

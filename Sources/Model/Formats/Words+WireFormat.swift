@@ -148,15 +148,18 @@ extension LogEntry: WireFormat {
         // The key and the packed changes lie one behind the other, as on the wire.
         storage.withUnsafeMutablePointers { head, bytes in
             let count: Int = Int(head.pointee.keyCount) + (head.pointee.hasPatches ? 0 : Int(head.pointee.packedCount))
-            writer.pack(count: 36 + count) { target in
+            let copied: Int = count < Limits.largeValueBytes ? count : 0
+            writer.pack(count: 36 + copied) { target in
                 target.pack(head.pointee.stamp.version.rawValue)
                 target.pack(head.pointee.stamp.request.origin)
                 target.pack(head.pointee.stamp.request.number)
                 target.pack(head.pointee.stamp.timestamp.milliseconds)
                 target.pack(UInt32(head.pointee.keyCount))
-                target.copyMemory(from: bytes, byteCount: count)
-                target += count
+                target.copyMemory(from: bytes, byteCount: copied)
+                target += copied
             }
+            guard copied < count else { return }
+            writer.writeRaw(shared: SharedBytes(UnsafeRawBufferPointer(start: bytes, count: count), in: storage))
         }
         if storage.header.hasPatches { Self.writeCompact(storage, to: &writer) }
         if storage.header.packedCount == 0 { writer.write(change) }

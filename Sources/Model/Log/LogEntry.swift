@@ -86,6 +86,8 @@ package struct LogEntry: Sendable {
     package var answer: BriefAnswer { storage.header.stamp.answer }
     /// Bytes that it takes in memory and on the wire, roughly.
     package var size: Int { 64 + Int(storage.header.keyCount) + storage.header.changeSize }
+    /// False if it has large values or very many keys.
+    package var isPacked: Bool { storage.header.packedCount > 0 }
     /// A copy.
     package var key: [UInt8] { storage.withKey { Array($0) } }
 

@@ -65,7 +65,7 @@ package struct RESPWriter: Sendable {
     package mutating func bulk(slice value: ArraySlice<UInt8>) {
         guard value.count >= Limits.largeValueBytes else { return value.withUnsafeBytes { bulk($0) } }
         header("$", Int64(value.count))
-        output.append(shared: value)
+        output.append(shared: SharedBytes(value))
         endLine()
     }
 

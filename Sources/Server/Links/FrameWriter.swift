@@ -4,7 +4,7 @@ import TorcWire
 
 /// The messages that one turn sends to a peer, in frames.
 ///
-/// They leave in one write, unless they are large. Then their large values are not copied, and they leave over several turns.
+/// They leave in one write, unless they have megabytes: those leave over several turns. Large values and log entries are not copied.
 struct FrameWriter {
     /// A frame is closed when it has grown to this size, so that the other side can begin with it.
     static let frameBytesWanted: Int = 1 << 20
@@ -42,20 +42,12 @@ struct FrameWriter {
     /// Hands everything to `stream`.
     mutating func flush(to stream: Stream) {
         endFrame()
-        if sealedBytes > 0 { flushSealed(to: stream) }
-        stream.write(output.whole)
-        output.removeAll(keptMax: 2 * Self.frameBytesWanted)
-    }
-
-    private mutating func flushSealed(to stream: Stream) {
-        for frames in sealed {
-            var start: Int = 0
-            frames.forEachPiece(
-                bytes: { piece in
-                    stream.write(shared: frames.bytes[start..<start + piece.count])
-                    start += piece.count
-                }, shared: { stream.write(shared: $0) })
+        if output.hasShared { sealed.append(exchange(&output, with: Output())) }
+        if !sealed.isEmpty {
+            stream.write(shared: sealed.flatMap(\.pieces))
+            (sealed, sealedBytes) = ([], 0)
         }
-        (sealed, sealedBytes) = ([], 0)
+        stream.write(output.bytes)
+        output.removeAll(keptMax: 2 * Self.frameBytesWanted)
     }
 }

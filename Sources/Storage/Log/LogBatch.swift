@@ -2,13 +2,15 @@ import TorcBase
 import TorcModel
 
 /// The open batch, in the form in which the log gets it: room for the frame's head, then the changes.
-/// Large values are shared with the table, so only the thread that writes the batch touches their bytes.
+/// Large values and log entries are shared, not copied, so only the thread that writes the batch touches their bytes.
 struct LogBatch {
     private(set) var output: Output = Output([UInt8](repeating: 0, count: LogFrame.headBytes))
     /// True if it is to be the first of a new segment.
     var beginsSegment: Bool = false
     /// The size of the entries that it applies and has to repeat, because they were put in an earlier segment.
     private(set) var repeatedBytes: Int = 0
+    /// The shared bytes of log entries that hold many small values.
+    private var packedBytes: Int = 0
     /// A buffer that has grown beyond this is given back.
     private static let bytesKept = 4 << 20
     private static let largeBytes: Int = 16 << 20
@@ -21,12 +23,12 @@ struct LogBatch {
     /// The largest command must not get there, or its nodes would be taken for dead. Its values pass through four batches each, which
     /// all share the same memory, so very large shared values count a thirty-second.
     var weight: Int {
-        let shared: Int = count - output.bytes.count
-        return min(output.bytes.count, Self.largeBytes) + (shared < Self.largeBytes ? shared : shared / 32)
+        let shared: Int = count - output.bytes.count - packedBytes
+        return min(count - shared, Self.largeBytes) + (shared < Self.largeBytes ? shared : shared / 32)
     }
 
     mutating func removeAll() {
-        repeatedBytes = 0
+        (repeatedBytes, packedBytes) = (0, 0)
         output.removeAll(keptMax: Self.bytesKept)
         output.bytes.append(contentsOf: repeatElement(0, count: LogFrame.headBytes))
     }
@@ -123,8 +125,14 @@ struct LogBatch {
                     $0.pack(field: key)
                 }
             }
-            writer.writeFramed(entry)
         }
+        appendFramed(entry)
+    }
+
+    private mutating func appendFramed(_ entry: LogEntry) {
+        let sharedBefore: Int = count - output.bytes.count
+        ByteWriter.append(to: &output) { $0.writeFramed(entry) }
+        if entry.isPacked { packedBytes += count - output.bytes.count - sharedBefore }
     }
 
     /// - Parameter isInSegment: whether the entry was put in the segment that this batch goes to.
@@ -137,9 +145,10 @@ struct LogBatch {
                 $0.pack(shard.rawValue)
                 if isInSegment { $0.pack(entry.version.rawValue) }
             }
-            if !isInSegment { writer.writeFramed(entry) }
         }
-        if !isInSegment { repeatedBytes += entry.size }
+        guard !isInSegment else { return }
+        appendFramed(entry)
+        repeatedBytes += entry.size
     }
 
     /// - Precondition: `SparseWords.lengths` contains its length.

@@ -19,6 +19,7 @@ final class OutputTests: XCTestCase {
                 }
                 output += part
                 XCTAssertEqual(output.whole, wanted)
+                XCTAssertEqual(output.pieces.flatMap { $0.withUnsafeBytes { Array($0) } }, wanted)
                 XCTAssertEqual(output.count, wanted.count)
                 XCTAssertEqual(output.isEmpty, wanted.isEmpty)
             }
@@ -34,7 +35,7 @@ final class OutputTests: XCTestCase {
             var writer = RESPWriter(.two)
             let bytes = Array(value.prefix(count))
             writer.bulk(bytes)
-            var shared: [ArraySlice<UInt8>] = []
+            var shared: [SharedBytes] = []
             writer.output.forEachPiece(bytes: { _ in }, shared: { shared.append($0) })
             XCTAssertEqual(shared.count, count == value.count ? 1 : 0)
             for piece in shared {

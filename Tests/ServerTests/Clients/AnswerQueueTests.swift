@@ -90,7 +90,7 @@ final class AnswerQueueTests: XCTestCase {
         }
         answer(&queue, first)
         var pieces: [[UInt8]] = []
-        queue.output.forEachPiece(bytes: { pieces.append(Array($0)) }, shared: { pieces.append(Array($0)) })
+        queue.output.forEachPiece { pieces.append(Array($0)) }
         XCTAssertEqual(pieces, [[1, 7], [8, 8], [9, 3]])
     }
 
