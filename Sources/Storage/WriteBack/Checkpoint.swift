@@ -3,7 +3,7 @@ import TorcStore
 
 /// What the log has changed since RocksDB was last written.
 struct Checkpoint {
-    let data: RecordChanges = RecordChanges()
+    let data: RecordChanges
     let log: RecordChanges = RecordChanges()
     /// All meta records but remembered requests, once `settleTallies` has been called.
     let meta: RecordChanges = RecordChanges()
@@ -11,6 +11,12 @@ struct Checkpoint {
     private let tallies: TallyChanges = TallyChanges()
     /// The slots of `data` and `log`.
     private var slots: SlotSet = SlotSet()
+
+    /// - Parameter previous: gives its memory for data to this one, and must not be used any more.
+    init(reusing previous: Checkpoint? = nil) {
+        data = previous?.data ?? RecordChanges()
+        data.removeAll()
+    }
 
     var bytes: Int { data.bytes + log.bytes + meta.bytes + requests.bytes }
 

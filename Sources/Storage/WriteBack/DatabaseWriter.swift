@@ -132,9 +132,12 @@ struct DatabaseWriter {
         }
         (last, hasWritten) = (taken, true)
         replay.keepEntries(checkpoint.log)
-        checkpoint = Checkpoint()
+        checkpoint = Checkpoint(reusing: checkpoint)
         noteRemovals(removals)
     }
+
+    /// Frees the memory of earlier checkpoints, unless the next one has begun to use it.
+    func releaseMemory() { checkpoint.data.releaseUnusedMemory() }
 
     private func addRequests(to batch: RocksBatch) throws(RocksError) {
         guard checkpoint.requests.bytes > 0 else { return }

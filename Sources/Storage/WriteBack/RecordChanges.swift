@@ -82,6 +82,16 @@ final class RecordChanges {
     /// The value that was put last, unless the key was deleted since. It is valid until the next change.
     subscript(key: Bytes) -> Bytes? { find(key).offset.flatMap(value(at:)) }
 
+    /// Forgets all changes, but keeps the block: fresh pages cost more than filling them does.
+    func removeAll() {
+        (end, garbageBytes, usedBuckets) = (0, 0, 0)
+        buckets = [UInt64](repeating: 0, count: Self.bucketsMin)
+    }
+
+    func releaseUnusedMemory() {
+        if end == 0 { block = GrowingBlock() }
+    }
+
     /// Forgets the changes of some keys.
     func removeAll(where isRemoved: (Bytes) -> Bool) {
         forEachOffset { if isRemoved(key(at: $0)) { discard(header($0)) } }

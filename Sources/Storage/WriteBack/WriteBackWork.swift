@@ -37,6 +37,7 @@ struct WriteBackWork {
     /// Reads all of the log that is there, and writes the checkpoints that become due.
     /// - Parameter isCheckpointDue: write one at the end in any case.
     mutating func read(isCheckpointDue: Bool) throws(StorageFailure) {
+        defer { writer.releaseMemory() }
         var ends: (appended: UInt64, synced: UInt64) = log.ends
         if ends.synced < ends.appended {
             // The database has nothing that a power cut could take from the log.
