@@ -51,6 +51,15 @@ extension FileSystem {
         }
     }
 
+    static func write(_ bytes: UnsafeRawBufferPointer, to file: Int32, at offset: Int) throws(Failure) {
+        var done: Int = 0
+        while done < bytes.count {
+            let count: Int = pwrite(file, bytes.baseAddress?.advanced(by: done), bytes.count - done, offset + done)
+            if count < 0, errno != EINTR { throw .last }
+            done += max(count, 0)
+        }
+    }
+
     /// Linux's `IOV_MAX`.
     private static let piecesPerWriteMax: Int = 1_024
 
@@ -77,13 +86,8 @@ extension FileSystem {
     static func writeAgain(_ bytes: ArraySlice<UInt8>, at offset: Int, of path: String) throws(Failure) {
         let file = try openAgain(path)
         defer { close(file) }
-        var done = 0
-        while done < bytes.count {
-            let count = bytes.withUnsafeBytes {
-                pwrite(file, $0.baseAddress.map { $0 + done }, $0.count - done, off_t(offset + done))
-            }
-            if count < 0, errno != EINTR { throw .last }
-            done += max(count, 0)
+        try bytes.withUnsafeBufferPointer { buffer throws(Failure) in
+            try write(UnsafeRawBufferPointer(buffer), to: file, at: offset)
         }
         guard fsync(file) == 0 else { throw .last }
     }

@@ -31,6 +31,8 @@ struct DiskTuning: Sendable {
     var behindBytesMax = 1 << 30
     /// Beyond so many more the loop waits, too; nil: a quarter of that.
     var behindSlackBytes: Int?
+    /// A log that grows this fast is in a burst (`BurstWatch`).
+    var burstBytesPerSecond: Double = 24e6
     /// What threads have read for writes may take this much until the loop puts it into the table. The same for reads, and in
     /// each tick for expired entries.
     var findingBytesMax: Int = 4 << 20
@@ -46,6 +48,8 @@ struct DiskTuning: Sendable {
     var onStep: (@Sendable (StorageStep) -> Void)?
     /// Is shown each direct write that has ended, and may replace its outcome.
     var onDirectWrite: DirectWriter.Observer?
+    /// Called by the write-back each time that it rests for a burst.
+    var onPause: (@Sendable () -> Void)?
     /// Told on a thread that is about to read what the loop will need: tests hold it there.
     var onReadAhead: (@Sendable () -> Void)?
 }

@@ -41,6 +41,8 @@ final class Log: Sendable {
         /// Direct writes in a row that the kernel has declined in this segment.
         var declinedCount: Int = 0
         var allowsDirectWrites: Bool
+        /// Set while large writes bypass the page cache.
+        var uncachedWriter: UncachedWriter?
         var failure: FileSystem.Failure?
 
         /// Whether a segment that grows with each write should be left early for a spare.
@@ -127,6 +129,12 @@ final class Log: Sendable {
     /// How many bytes of padding the frames have got since the last call.
     func takePaddingBytes() -> Int { state.withLock { exchange(&$0.paddingBytes, with: 0) } }
 
+    /// For the time in which nobody reads the log. It has no effect if the loop does the writes, since it must not wait for the disk.
+    func bypassCache(_ isBypassed: Bool) {
+        guard isWrittenBySync else { return }
+        state.withLock { $0.uncachedWriter = isBypassed ? $0.uncachedWriter ?? UncachedWriter() : nil }
+    }
+
     // MARK: Appending
 
     /// Puts the batch, which is empty afterwards, behind all others; syncs nothing.
@@ -187,11 +195,16 @@ final class Log: Sendable {
         }
     }
 
-    /// Writes batches of one segment through the page cache.
+    /// Writes batches of one segment, without a sync.
     private func write(_ batches: UnsafeMutableBufferPointer<LogBatch>) throws(FileSystem.Failure) {
         if batches.first?.beginsSegment == true { try beginSegment() }
         let file: SegmentFile = seal(batches)
-        try FileSystem.write(batches.map(\.output), to: file.descriptor, at: file.bytes)
+        let isLarge: Bool = batches.reduce(0) { $0 + $1.count } > DirectWriter.bytesMax
+        if isLarge, let writer = state.withLock({ $0.uncachedWriter }) {
+            try writer.write(batches.map(\.output), to: file.descriptor, at: file.bytes)
+        } else {
+            try FileSystem.write(batches.map(\.output), to: file.descriptor, at: file.bytes)
+        }
         noteWritten(batches)
         onStep?(.appended)
     }

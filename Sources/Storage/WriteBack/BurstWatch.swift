@@ -7,21 +7,23 @@
 /// pause. A burst that outlasts that room is a lasting load, and gets no further pause until the write-back has caught up.
 struct BurstWatch {
     private static let interval: Duration = .milliseconds(500)
-    /// A log that grows faster than this is in a burst.
-    private static let bytesPerSecondMin: Double = 24e6
 
+    private let bytesPerSecondMin: Double
     private let room: Range<Int>
     private var latest: (time: ContinuousClock.Instant, logBytes: Int)?
     private var isBursting: Bool = false
     private var isRoomSpent: Bool = false
 
-    init(behindBytesMax: Int) { room = behindBytesMax / 8..<behindBytesMax / 8 * 7 }
+    init(_ tuning: DiskTuning) {
+        bytesPerSecondMin = tuning.burstBytesPerSecond
+        room = tuning.behindBytesMax / 8..<tuning.behindBytesMax / 8 * 7
+    }
 
     /// - Parameter logBytes: all that have come to the log.
     mutating func wantsPause(logBytes: Int, unreadBytes: Int, at now: ContinuousClock.Instant) -> Bool {
         let (since, before): (ContinuousClock.Instant, Int) = latest ?? (now, logBytes)
         if latest == nil || now - since >= Self.interval {
-            isBursting = Double(logBytes - before) > (now - since) / .seconds(1) * Self.bytesPerSecondMin
+            isBursting = latest != nil && Double(logBytes - before) >= (now - since) / .seconds(1) * bytesPerSecondMin
             latest = (now, logBytes)
         }
         if !room.contains(unreadBytes) { isRoomSpent = unreadBytes >= room.upperBound }

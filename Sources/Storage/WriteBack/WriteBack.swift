@@ -12,8 +12,8 @@ import TorcStore
 ///
 /// A patch counts for the log's size as the record that it makes, since that is the work and the memory that it takes.
 ///
-/// Reading the log again costs a copy from the page cache, or a read from the disk after a direct write. In return the loop hands
-/// nothing over, nothing waits in memory when RocksDB is slow, and replay is what runs all the time.
+/// Reading the log again costs a copy from the page cache, or a read from the disk after a direct write or a pause. In return the
+/// loop hands nothing over, nothing waits in memory when RocksDB is slow, and replay is what runs all the time.
 final class WriteBack: Sendable {
     private struct State {
         /// Bytes of log that have come since the thread last began to read.
@@ -34,7 +34,7 @@ final class WriteBack: Sendable {
         var end: timespec?
         /// The thread has ended; nobody reads the log any more.
         var isOver = false
-        var burst: BurstWatch
+        var gauge: UrgencyGauge
     }
 
     private enum Task {
@@ -58,8 +58,6 @@ final class WriteBack: Sendable {
     private let gauges: DiskGauges
     private let tuning: DiskTuning
     private let state: Monitor<State>
-    private let isTableFull: Atomic<Bool> = Atomic(false)
-    private let mayPause: Atomic<Bool>
     private let thread = Thread()
     private let storedBatch: Atomic<UInt64>
     /// Bytes of log that are in table files, of those that have come in all.
@@ -77,10 +75,8 @@ final class WriteBack: Sendable {
         self.tuning = tuning
         replayedTo = last
         storedBatch = Atomic(stored)
-        mayPause = Atomic(tuning.rocks.isPatient)
         let due: timespec = timespec.now.adding(.milliseconds(tuning.writeBackSeconds * 1_000))
-        let burst: BurstWatch = BurstWatch(behindBytesMax: tuning.behindBytesMax)
-        state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes), burst: burst))
+        state = Monitor(State(bytes: bytes, noted: bytes, review: (due, bytes), gauge: UrgencyGauge(tuning)))
     }
 
     /// Every batch up to here is in the database.
@@ -93,23 +89,15 @@ final class WriteBack: Sendable {
     var unreadBytes: Int { state.withLock { $0.noted - $0.read } }
 
     /// Asks for a checkpoint after the next read: only what RocksDB has can leave the table.
-    func hurry() { isTableFull.store(true, ordering: .relaxed) }
+    func hurry() { state.withLock { $0.gauge.isTableFull = true } }
 
-    /// For a table that has overflowed: its leader stops admitting writes before a pause would end.
-    func forbidPauses() { mayPause.store(false, ordering: .relaxed) }
+    func forbidPauses() { state.withLock { $0.gauge.forbidPauses() } }
 
-    /// True if memory or disk space waits for the next checkpoint.
-    private var isAwaited: Bool { isTableFull.load(ordering: .relaxed) || !room.isAmple }
-
-    /// True if checkpoints have to be small and frequent. Near the limit of the log, writers soon wait for the thread, and a large
-    /// checkpoint would stop them for a second at a time.
-    private var isHurried: Bool {
-        isAwaited || unreadBytes > max(tuning.behindBytesMax / 2, tuning.behindBytesMax - tuning.checkpointBytes)
-    }
-
-    private var yieldsToBurst: Bool {
-        guard mayPause.load(ordering: .relaxed), !isAwaited else { return false }
-        return state.withLock { $0.burst.wantsPause(logBytes: $0.noted, unreadBytes: $0.noted - $0.read, at: .now) }
+    var urgency: WriteBackUrgency {
+        let isDiskTight: Bool = !room.isAmple
+        return state.withLock { state in
+            state.gauge.urgency(logBytes: state.noted, unreadBytes: state.noted - state.read, isDiskTight: isDiskTight, at: .now)
+        }
     }
 
     /// What no table file has yet, and what RocksDB has to merge.
@@ -138,15 +126,14 @@ final class WriteBack: Sendable {
                 },
                 noteCheckpoint: { [self] in noteCheckpoint(stored: $0) },
                 mayGoOn: { [self] in mayGoOn(database) },
-                isHurried: { [self] in isHurried },
-                isAwaited: { [self] in isAwaited },
+                urgency: { [self] in urgency },
                 noteFlush: { [self] in flushed.store(state.withLock { $0.written }, ordering: .relaxed) },
                 tail: LogTail(log, behind: last, pieceBytes: tuning.tailPieceBytes),
                 writer: DatabaseWriter(database, behind: last, replayTo: replayedTo, tuning: tuning, noteRemovals: noteRemovals))
             do throws(StorageFailure) {
                 while case let task = state.wait(nextTask), task != .end {
                     if room.isAmple { log.prepareSpare() }
-                    if task != .look || work.isHurried() { try work.read(isCheckpointDue: task == .checkpoint) }
+                    if task != .look || urgency.isHurried { try work.read(isCheckpointDue: task == .checkpoint) }
                     look(database)
                     guard room.isShort else { continue }
                     // The log gives its room back, and so do deletes.
@@ -166,7 +153,7 @@ final class WriteBack: Sendable {
 
     private func hold(_ database: RocksDatabase, for delay: Duration) {
         let end: ContinuousClock.Instant = .now + delay
-        while ContinuousClock.now < end, !isHurried, state.withLock({ $0.end == nil }) {
+        while ContinuousClock.now < end, !urgency.isHurried, state.withLock({ $0.end == nil }) {
             rest(milliseconds: Self.lookMilliseconds)
             look(database)
         }
@@ -203,8 +190,7 @@ final class WriteBack: Sendable {
     /// RocksDB has all that was read.
     private func noteCheckpoint(stored: UInt64) {
         storedBatch.store(stored, ordering: .releasing)
-        isTableFull.store(false, ordering: .relaxed)
-        state.withLock { ($0.written, $0.waitedSeconds) = ($0.read, 0) }
+        state.withLock { ($0.written, $0.waitedSeconds, $0.gauge.isTableFull) = ($0.read, 0, false) }
     }
 
     /// Reports bytes as read, which makes room for writers. The further RocksDB is behind with merging, the longer that takes, and it
@@ -237,7 +223,11 @@ final class WriteBack: Sendable {
         while true {
             let isStopping = state.withLock { state in state.end.map { !timespec.now.isBefore($0) } }
             if let isLate = isStopping { return !isLate }
-            guard database.isBehind || yieldsToBurst else { return true }
+            let isPaused: Bool = urgency == .paused
+            // What comes during a pause is read last, and would meanwhile push as much else out of the page cache.
+            log.bypassCache(isPaused)
+            guard isPaused || database.isBehind else { return true }
+            if isPaused { tuning.onPause?() }
             // The log grows meanwhile.
             look(database)
             rest(milliseconds: Self.lookMilliseconds)

@@ -9,10 +9,7 @@ struct WriteBackWork {
     let noteCheckpoint: (UInt64) -> Void
     /// May wait for RocksDB. False if the thread is to end now.
     let mayGoOn: () -> Bool
-    /// True if checkpoints must not be put off.
-    let isHurried: () -> Bool
-    /// True if that is for memory or disk space.
-    let isAwaited: () -> Bool
+    let urgency: () -> WriteBackUrgency
     let noteFlush: () -> Void
     var tail: LogTail
     var writer: DatabaseWriter
@@ -25,14 +22,7 @@ struct WriteBackWork {
     /// counts less, as long as a start does not find the write-back too far behind.
     private var patchDiscount: Int { min(max(tuning.behindBytesMax / 2 / tuning.checkpointLogBytes, 1), 2) }
 
-    /// After how much log the next checkpoint is due. It also writes the log entries that are pending at that moment, so even a
-    /// hurried one should cover several times as much.
-    private var gatheredMax: Int {
-        guard isHurried() else { return tuning.checkpointLogBytes }
-        guard !isAwaited() else { return tuning.writeBackBytes }
-        return max(
-            tuning.writeBackBytes, min(4 * writer.entries.bytes, tuning.checkpointBytes / 2, tuning.checkpointLogBytes / 8))
-    }
+    private var gatheredMax: Int { urgency().checkpointLogBytes(pendingBytes: writer.entries.bytes, tuning: tuning) }
 
     /// Reads all of the log that is there, and writes the checkpoints that become due.
     /// - Parameter isCheckpointDue: write one at the end in any case.
@@ -45,7 +35,7 @@ struct WriteBackWork {
             ends = log.ends
         }
         while tail.last < ends.synced, mayGoOn() {
-            let (wanted, discount): (Int, Int) = (gatheredMax, isHurried() ? 1 : patchDiscount)
+            let (wanted, discount): (Int, Int) = (gatheredMax, urgency().isHurried ? 1 : patchDiscount)
             let patchedBefore: Int = writer.replay.patchedBytes
             var (frameBytes, patched): (Int, Int) = (0, 0)
             try tail.read(upTo: ends.synced, for: writer.replay) { sequence, segment, range throws(StorageFailure) in
@@ -58,7 +48,7 @@ struct WriteBackWork {
             noteRead(frameBytes + patched)
             if writer.isFull || gathered >= gatheredMax { try checkpoint() }
         }
-        guard isCheckpointDue || isHurried() else { return }
+        guard isCheckpointDue || urgency().isHurried else { return }
         tail.releaseMemory()
         try checkpoint()
     }

@@ -41,6 +41,12 @@ int torc_aio_open_file(const char *path) {
     return file < 0 ? -errno : file;
 }
 
+int torc_aio_set_direct(int file, bool is_direct) {
+    int flags = fcntl(file, F_GETFL);
+    if (flags < 0 || fcntl(file, F_SETFL, is_direct ? flags | O_DIRECT : flags & ~O_DIRECT) < 0) return -errno;
+    return 0;
+}
+
 int torc_aio_write(torc_aio aio, int file, const void *bytes, size_t count, int64_t offset) {
     struct iocb request = {
         .aio_lio_opcode = IOCB_CMD_PWRITE,

@@ -19,6 +19,9 @@ void torc_aio_close(torc_aio aio);
 /* Opens an existing file for synchronized writes that bypass the page cache. Returns its descriptor. */
 int torc_aio_open_file(const char *path);
 
+/* Turns O_DIRECT on or off for an open file. */
+int torc_aio_set_direct(int file, bool is_direct);
+
 /* Starts a write. It ends with EAGAIN if the kernel would have to wait for something other than the device. */
 int torc_aio_write(torc_aio aio, int file, const void *bytes, size_t count, int64_t offset);
 

@@ -3,7 +3,11 @@ import XCTest
 @testable import TorcStorage
 
 final class BurstWatchTests: XCTestCase {
-    private var watch = BurstWatch(behindBytesMax: 800 << 20)
+    private var watch = {
+        var tuning = DiskTuning()
+        tuning.behindBytesMax = 800 << 20
+        return BurstWatch(tuning)
+    }()
     private var (now, logBytes) = (ContinuousClock.now, 0)
 
     override func setUp() { XCTAssertFalse(pauses(afterMiB: 0, unreadMiB: 200)) }
