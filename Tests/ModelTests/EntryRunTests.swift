@@ -106,4 +106,14 @@ final class EntryRunTests: XCTestCase {
             }
         }
     }
+
+    func test_forEachCopy_stopsAtTheFirstError() {
+        var seen: [KeyedEntry] = []
+        XCTAssertThrowsError(
+            try EntryRun(entries).forEachCopy { item throws(DecodeError) in
+                seen.append(item)
+                if seen.count == 3 { throw .truncated }
+            })
+        XCTAssertEqual(seen, Array(entries.prefix(3)))
+    }
 }

@@ -120,15 +120,15 @@ struct BackupChain: SavedState {
             if piece.kind.isFirst { kind = piece.kind }
             marks += piece.kept.marks
             if case .none = rest { return }
-            for item in piece.entries.entries {
+            try piece.entries.forEachCopy { item throws(CLIError) in
                 if case .marked(let wanted, let newer) = rest {
                     guard wanted.hasSorted(KeptEntries.mark(of: item.key, item.entry.version)),
                         check.isLatest(item.key, in: slot, number: number)
-                    else { continue }
+                    else { return }
                     found += 1
-                    if newer.isChanged(item.key, in: slot) { continue }
+                    if newer.isChanged(item.key, in: slot) { return }
                 } else if !check.isLatest(item.key, in: slot, number: number) {
-                    continue
+                    return
                 }
                 try body(item, slot)
             }

@@ -61,10 +61,20 @@ package struct EntryRun: Equatable, Sendable {
         }
     }
 
+    /// Calls `body` with a copy of each in turn. Only one copy exists at a time, so the allocator keeps reusing cached memory.
+    package func forEachCopy<Failure>(_ body: (KeyedEntry) throws(Failure) -> Void) throws(Failure) {
+        var offset: Int = 0
+        while let item = copyEntry(at: &offset) { try body(item) }
+    }
+
+    private func copyEntry(at offset: inout Int) -> KeyedEntry? {
+        bytes.withUnsafeBytes { EntryView.next(in: $0, at: &offset).map { KeyedEntry(key: Array($0.key), entry: $0.entry) } }
+    }
+
     package var entries: [KeyedEntry] {
         var all: [KeyedEntry] = []
         all.reserveCapacity(count)
-        forEach { all.append(KeyedEntry(key: Array($0.key), entry: $0.entry)) }
+        forEachCopy { all.append($0) }
         return all
     }
 }
