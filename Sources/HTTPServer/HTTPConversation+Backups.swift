@@ -75,16 +75,21 @@ extension HTTPConversation {
     }
 
     /// `POST /cluster/entries`: writes entries from a backup. Any node accepts them, even one that redirects clients.
-    /// Consecutive entries of one slot are written atomically.
+    /// Consecutive entries share a batch if they have the same slot, or if the ring is one shard.
     /// - Parameter slot: nil for keys of database 0, which the ring's layout places.
     func restore(_ entries: EntryRun, in slot: Slot?) {
         let database: Database = clients.layout.zero
+        let maySpanSlots: Bool = slot == nil && clients.layout == .oneShard
         var batches: [(slot: Slot, items: [KeyedWrite])] = []
         entries.forEach { entry in
             let key: [UInt8] = Array(entry.key)
-            let target: Slot = slot ?? database.slot(of: key)
             let write: Write = Write(.set(entry.content), for: entry.expiry.map { .until($0) } ?? .forever)
-            if batches.last?.slot != target || batches.last?.items.count == Limits.batchWritesMax { batches.append((target, [])) }
+            let anchor: Slot? = batches.last?.items.count == Limits.batchWritesMax ? nil : batches.last?.slot
+            // In another slot than its own, a key could be mistaken for one of that slot's internal names.
+            if !maySpanSlots || anchor.map({ Space(of: entry.key, in: $0) != nil }) ?? true {
+                let target: Slot = slot ?? database.slot(of: key)
+                if target != anchor { batches.append((target, [])) }
+            }
             batches[batches.count - 1].items.append(KeyedWrite(key: slot == nil ? database.name(of: key) : key, write: write))
         }
         let result: RestoreResult = RestoreResult()

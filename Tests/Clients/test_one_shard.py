@@ -242,6 +242,20 @@ class Operating(Base):
             found = [self.client(target).mget(KEYS), self.client(target, 1).lindex("list", 4_321)]
             self.assertEqual(found, [["zero"] * len(KEYS), "4321"])
 
+    def test_a_restore_keeps_keys_that_look_like_internal_names_among_ordinary_ones(self) -> None:
+        client = redis.Redis(*follower().address)
+        self.addCleanup(client.close)
+        self.addCleanup(client.flushall)
+        client.flushall()
+        keys = [b"{%c}%cx" % (tag, kind) for tag in (0xFE, 0xFF) for kind in range(20)] + [b"key%d" % n for n in range(200)]
+        for key in keys:
+            client.set(key, key)
+        path = os.path.join(processes.folder("torc-one-shard."), "backup")
+        for arguments in ("backup", path), ("restore", path, "-flush"):
+            code, _, errors = torc(follower(), *arguments)
+            self.assertEqual(code, 0, errors)
+        self.assertEqual([client.get(key) for key in keys], keys)
+
     def test_a_full_database_takes_nothing_from_another(self) -> None:
         zero, one = self.client(leader()), self.client(database=1)
         zero.set("a", 1)
