@@ -270,6 +270,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case judgeNodesAlone = "judge-nodes-alone"
     case degradeMajorities = "degrade-majorities"
     case skipProbation = "skip-probation"
+    case delayDegradedTransfers = "delay-degraded-transfers"
+    case leadWhileFull = "lead-while-full"
     case followWhileFull = "follow-while-full"
     case spareNeededMembers = "spare-needed-members"
     case refuseBeforeSparing = "refuse-before-sparing"

@@ -112,7 +112,7 @@ package final class Capacity: ReplicationPart {
         return firstShortage(in: replica, where: forbids).map { describe($1, of: $0) }
     }
 
-    /// Whether new data should wait rather than be refused: a majority has space, and only needs a moment to get in step.
+    /// Whether new data should wait: a majority has space, and only needs a moment to get in step, or to take over from this node.
     package func expectsSpace(in replica: Replica) -> Bool {
         guard !hasSpace(in: replica), let configuration = replica.configuration, !has(.refuseBeforeSparing) else { return false }
         let healthy: Int = configuration.members.count { isAlive($0) && hasSpace($0) && !fitness.isDegraded($0.node) }
@@ -121,7 +121,8 @@ package final class Capacity: ReplicationPart {
         return now.since(sparingWaits[replica.shard]?.since ?? now) < Self.sparingPatience
     }
 
+    /// Whether new data need not wait. A leader stores what it appends, so it counts even if the shard could spare it.
     package func hasSpace(in replica: Replica) -> Bool {
-        firstShortage(in: replica) { _ in true } == nil
+        (hasSpace(me) || has(.leadWhileFull)) && firstShortage(in: replica) { _ in true } == nil
     }
 }

@@ -27,11 +27,13 @@ extension Reconfigurer {
         return replica.votes.map { $0.digest(of: member) != $0.digest } ?? true
     }
 
-    /// Brings the next comparison of digests forward if the preferred leader is waiting for it.
+    /// Brings the next comparison of digests forward if a successor is waiting for it: the preferred leader, or any target while
+    /// this node is degraded.
     func hurryDigestCheck(of replica: Replica, _ leadership: Leadership) {
-        guard isLarge(replica), let first = replicator.targets(of: replica).first, leadership.isDeclared(first),
-            awaitsDigest(of: first, in: replica)
-        else { return }
+        guard isLarge(replica) else { return }
+        let mustYield: Bool = fitness.isDegraded(me.node) && !has(.delayDegradedTransfers)
+        let successors: ArraySlice<Member> = replicator.targets(of: replica).prefix(mustYield ? .max : 1)
+        guard successors.contains(where: { leadership.isDeclared($0) && awaitsDigest(of: $0, in: replica) }) else { return }
         replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, replica.votes.map { $0.since + settings.pullTimeout } ?? now)
         watch(replica)
     }

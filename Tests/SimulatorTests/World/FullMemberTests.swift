@@ -15,11 +15,12 @@ final class FullMemberTests: XCTestCase {
         /// The first leader, then the others.
         private(set) var nodes: [Int] = []
 
-        init(seed: UInt64 = 1, defect: Defect? = nil, comparesInManyChunks: Bool = false) {
+        init(seed: UInt64 = 1, defect: Defect? = nil, comparesInManyChunks: Bool = false, comparesDigestsRarely: Bool = false) {
             ring = SettledRing(
                 .small(seed: seed) {
                     ($0.watchesHealth, $0.replication.defect, $0.replication.appendBytesMax) = (true, defect, 1_024)
                     if comparesInManyChunks { ($0.replication.backlogBytesMax, $0.replication.chunkBytesMax) = (4_096, 512) }
+                    if comparesDigestsRarely { $0.replication.antiEntropyInterval = .seconds(60) }
                 })
             world.run(for: .seconds(2))
             nodes = (0..<3).map { (leader + $0) % 3 }
@@ -77,6 +78,43 @@ final class FullMemberTests: XCTestCase {
             for (from, to) in zip(others, others.reversed()) { scene.world.perform(.slowWay(from: from, to: to, factor: 60)) }
             scene.world.perform(.fillDisk(scene.nodes[0], for: .seconds(600)))
             XCTAssertEqual(scene.set(0..<20) == 20, defect == nil)
+        }
+    }
+
+    /// A large shard, whose members have not shown their digests yet. Its leader has just noticed that it is full.
+    private func sceneWithFullLeader(seed: UInt64, _ defect: Defect?) -> Scene {
+        let scene = Scene(seed: seed, defect: defect, comparesInManyChunks: true, comparesDigestsRarely: true)
+        scene.set(0..<80)
+        scene.world.perform(.fillDisk(scene.nodes[0], for: .seconds(600)))
+        for _ in 0..<1_000 where scene.ring[scene.nodes[0]].process?.degradation != .full {
+            scene.world.run(for: .milliseconds(1))
+        }
+        XCTAssertEqual(scene.leader, scene.nodes[0])
+        return scene
+    }
+
+    func test_fullLeader_ofALargeShard_transfersLongBeforeTheFailover() {
+        for seed in UInt64(1)...4 {
+            for defect in [nil, Defect.delayDegradedTransfers] {
+                let scene = sceneWithFullLeader(seed: seed, defect)
+                scene.world.run(for: .milliseconds(300))
+                XCTAssertEqual(scene.leader != scene.nodes[0], defect == nil)
+                XCTAssertNil(scene.world.failure)
+            }
+        }
+    }
+
+    func test_fullLeader_holdsNewDataForItsSuccessor_andRefusesNothingIfTheTransferIsLate() {
+        for defect in [nil, Defect.delayDegradedTransfers, .leadWhileFull] {
+            let scene = sceneWithFullLeader(seed: 1, defect)
+            let full = scene.nodes[0]
+            var mostAsLeader: UInt64 = 0
+            scene.world.onMessage = { _, _, _ in
+                if scene.leader == full { mostAsLeader = max(mostAsLeader, scene.keys(at: full) ?? 0) }
+            }
+            defer { scene.world.onMessage = nil }
+            XCTAssertEqual(scene.set(80..<120), 40)
+            XCTAssertEqual(mostAsLeader == 80, defect == nil, "\(mostAsLeader) keys")
         }
     }
 
