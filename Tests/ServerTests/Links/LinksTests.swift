@@ -51,10 +51,13 @@ final class LinksTests: XCTestCase {
     }
 
     private static func append(bytes: Int) throws -> PeerMessage {
+        try append(.set(value: [UInt8](repeating: 7, count: bytes), expiry: nil))
+    }
+
+    private static func append(_ change: LogEntry.Change) throws -> PeerMessage {
         let entry = LogEntry(
             version: Version(rawValue: 1), request: RequestID(origin: 1, number: 1),
-            timestamp: Timestamp(milliseconds: 0), key: [1],
-            change: .set(value: [UInt8](repeating: 7, count: bytes), expiry: nil))
+            timestamp: Timestamp(milliseconds: 0), key: [1], change: change)
         let slot = try XCTUnwrap(Slot(0))
         return .append([
             Append(shard: ShardID(startingAt: slot), epoch: 1, previous: .zero, entry: entry, commit: .zero, stable: .zero)
@@ -111,6 +114,33 @@ final class LinksTests: XCTestCase {
         peer.send(frames.bytes)
         run { [unowned self] in owner.messages == sent.count }
         XCTAssertTrue(owner.received == sent)
+    }
+
+    func test_copiedAndSharedMessages_leaveInOrder_whileEarlierTurnsStillWait() throws {
+        let (small, large, huge) = (try Self.append(bytes: 1), try Self.append(bytes: 100_000), try Self.append(bytes: 5 << 20))
+        let packed = try Self.append(
+            .several((0..<100).map { .init(key: [$0], change: .set(value: [UInt8](repeating: $0, count: 1_000), expiry: nil)) }))
+        let turns = [
+            [small], [packed], [small, large, small, packed], [huge, small], [small], [packed, huge], [large, small],
+        ]
+        for turn in turns {
+            for message in turn { links.send(message, to: Self.peerID) }
+            links.flush()
+        }
+        peer.reads = true
+        run { [unowned self] in links.unsentBytes(to: Self.peerID) == 0 }
+        links.close()
+        run { [unowned self] in peer.isAtEnd }
+
+        var stream = ByteReader(peer.received)
+        let welcome = try stream.readBytes(max: Hello.bytesMax)
+        XCTAssertFalse(welcome.isEmpty)
+        var messages: [PeerMessage] = []
+        while !stream.isAtEnd {
+            var frame = ByteReader(try stream.readBytes(max: Limits.frameBytesMax))
+            while !frame.isAtEnd { messages.append(try frame.read()) }
+        }
+        XCTAssertTrue(messages == Array(turns.joined()))
     }
 
     func test_largeFrame_thatEndsInNonsense_closesTheLink_afterItsSoundMessages() throws {
