@@ -253,6 +253,8 @@ final class Links {
         }
         open[record.node] = link
         dialers[record.node]?.hurry()
+        // Dialling that seed now would only replace this link.
+        for seed in seeds where seed.address == record.address { seed.wasReached = true }
         owner.linkOpened(with: record, features: features)
     }
 

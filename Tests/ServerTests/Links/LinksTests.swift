@@ -26,16 +26,22 @@ final class LinksTests: XCTestCase {
         listener = try Listener(loop, on: try XCTUnwrap(SocketAddress(ip: "127.0.0.1", port: 0)))
         listener.onConnection = { [unowned self] stream in links.accept(stream, firstBytes: [], secret: .plain) }
         loop.onTurnEnd = { [unowned self] in links.flush() }
-        peer = try TestClient(connectedTo: listener.address)
+        peer = try connect(as: TestLinksOwner.record("peer"))
         peer.reads = false
-        let hello = Hello(ring: nil, replicas: 3, record: TestLinksOwner.record("peer"), dialled: nil)
+        run { [unowned self] in links.isOpen(to: Self.peerID) }
+    }
+
+    private func connect(as record: RingRecord, ring: RingID? = nil) throws -> TestClient {
+        let client = try TestClient(connectedTo: listener.address)
+        let hello = Hello(ring: ring, replicas: 3, record: record, dialled: nil)
         var body = ByteWriter()
         body.write(hello)
         var writer = ByteWriter()
         writer.write(Hello.magic)
         writer.write(body.bytes)
-        peer.send(writer.bytes)
-        run { [unowned self] in links.isOpen(to: Self.peerID) }
+        client.send(writer.bytes)
+        client.pump()
+        return client
     }
 
     override func tearDown() {
@@ -167,6 +173,29 @@ final class LinksTests: XCTestCase {
             return sent == 300
         }
         XCTAssertEqual(owner.closed, [])
+    }
+
+    func test_seed_thatHasConnectedByItself_isNotDialled() throws {
+        let seeds = try (0..<2).map { _ in try Listener(loop, on: try XCTUnwrap(SocketAddress(ip: "127.0.0.1", port: 0))) }
+        defer { for seed in seeds { seed.close() } }
+        var dialled: [Int] = []
+        for (index, seed) in seeds.enumerated() {
+            seed.onConnection = { stream in
+                dialled.append(index)
+                stream.close()
+            }
+        }
+        let addresses = try seeds.map { try XCTUnwrap(NodeAddress("127.0.0.1:\($0.address.port)")) }
+        links.addSeeds(addresses)
+        let record = RingRecord(
+            member: TestLinksOwner.record("seed").member, address: addresses[0], zone: "", weight: 1, incarnation: 1,
+            status: .active)
+        let client = try connect(as: record, ring: RingID(rawValue: 1))
+        defer { client.close() }
+        run { [unowned self] in links.isOpen(to: record.node) }
+        links.onTick(TickSchedule(now: owner.now))
+        run { dialled.contains(1) }
+        XCTAssertEqual(dialled, [1])
     }
 
     func test_silentPeer_isCutOffAfterTheSilence() throws {

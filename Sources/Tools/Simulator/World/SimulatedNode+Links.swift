@@ -119,6 +119,7 @@ extension SimulatedNode {
         connection.ends[connection.end(of: number)].peerIncarnation = record.incarnation
         links[record.node] = connection
         dialers[record.node]?.hurry()
+        for seed in seeds where seed.address == record.address { seed.wasReached = true }
         process?.onLinkOpened(with: record, features: features)
     }
 
