@@ -160,7 +160,11 @@ class SentinelTests(unittest.TestCase):
             replies = talk(self.sentinel.address, b'SENTINEL FAILOVER mymaster\r\nPING\r\nQUIT\r\n')
             return b'only just begun' not in replies and replies
         listeners = [self.link(node.sentinel) for node in self.ring.nodes]
-        for link in listeners: link.ask(b'PSUBSCRIBE', b'*')
+        for link in listeners:
+            # A pause ends in a tick, which also publishes the events of earlier changes.
+            link.ask(b'CLIENT', b'PAUSE', b'1')
+            link.ask(b'PING')
+            link.ask(b'PSUBSCRIBE', b'*')
         for _ in range(2):
             old, replicas = self.master, rings.live_replicas(self.master)
             self.assertEqual(until(fail_over, 60, 'the ring has its settings'), b'+OK\r\n+PONG\r\n+OK\r\n')
