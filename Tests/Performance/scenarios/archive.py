@@ -23,6 +23,8 @@ SHORT = {"mib": 1, "rounds": 1, "divisor": 100}
 LOADS: list[tuple[str, int, list[str]]] = [
     ("SET", 100_000, ["SET", "key:__rand_int__", "v" * 100]),
     ("SET, pipelines of 16", 3_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
+    # The nodes keep ten seconds of writes for the archive. Only a longer load shows the cost once that memory has stopped growing.
+    ("SET, pipelines of 16, sustained", 12_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
     ("HSET of one hash, pipelines of 16", 400_000, ["-P", "16", "HSET", "hash", "field:__rand_int__", "v" * 100]),
 ]
 
@@ -33,6 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-rounds", type=positive, default=3, help="runs of each load and restore")
     parser.add_argument("-nodes", type=positive, default=3, help="size of the ring under load")
     parser.add_argument("-no-loads", action="store_true", help="measures only the restore")
+    parser.add_argument("-load", choices=[name for name, _, _ in LOADS], help="runs only this load")
     parser.add_argument("-divisor", type=positive, default=1, help="divides the number of requests")
 
 
@@ -146,6 +149,8 @@ def measure_restore(options: argparse.Namespace) -> None:
 
 def run(options: argparse.Namespace) -> None:
     for name, usual, arguments in [] if options.no_loads else LOADS:
+        if options.load not in (None, name):
+            continue
         count: int = usual // options.divisor
         runs: list[list[dict[str, float]]] = [
             [measure_load(options.nodes, count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)
