@@ -161,7 +161,7 @@ class SentinelTests(unittest.TestCase):
             return b'only just begun' not in replies and replies
         listeners = [self.link(node.sentinel) for node in self.ring.nodes]
         for link in listeners:
-            # A pause ends in a tick, which also publishes the events of earlier changes.
+            # Wait for the node's next tick, which ends the pause and publishes any earlier events, so that we see only new ones.
             link.ask(b'CLIENT', b'PAUSE', b'1')
             link.ask(b'PING')
             link.ask(b'PSUBSCRIBE', b'*')
