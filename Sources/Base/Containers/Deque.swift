@@ -114,4 +114,10 @@ package struct Deque<Element>: ~Copyable {
         guard index >= 0, index < count, let place = place(UInt32(index)) else { return nil }
         return UnsafeRawPointer(place).load(as: UnsafeRawPointer?.self)
     }
+
+    /// For a loop that is at `index`: prefetches the object of an element that it will reach a few steps later.
+    @inlinable @inline(__always)
+    package func prefetchObject(following index: Int) {
+        if let object = reference(at: index + 8) { ObjectPlaces.prefetch(object, lines: 4) }
+    }
 }

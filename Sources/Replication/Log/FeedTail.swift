@@ -7,33 +7,39 @@ import TorcModel
 package final class FeedTail: ReplicationPart {
     /// Entries that are still in a log at a checkpoint are written to RocksDB, so this is small beside a checkpoint.
     private static let bytesMax: Int = 4 << 20
+    /// Entries leave the tail in steps of this size, so that each shard trims many at once and can prefetch them.
+    private static let stepBytes: Int = 256 << 10
 
     /// Nil while the ring has no follower.
     private var entries: Backlog?
-    /// The last entry of each shard that has left the tail.
-    private var released: [ShardID: Version] = [:]
+    /// By shard index, the last entry that has left the tail.
+    private var released: [Version] = []
 
     /// It is stored in each shard's record, so it outlasts a restart.
     package var isKept: Bool { entries != nil }
 
     package func setKept(_ isWanted: Bool) {
         guard replicator.isPersistent, isWanted != isKept else { return }
-        (entries, released) = (isWanted ? Backlog(limits: Self.bytesMax...Self.bytesMax) : nil, [:])
+        if isWanted { begin() } else { (entries, released) = (nil, []) }
         for item in replicator.configurations.wideShards { replicator.saveRecord(of: replica(item.shard)) }
     }
 
     /// At a start, for a stored record that says `isKept`.
-    func restore() { if !has(.forgetFeedTail) { entries = entries ?? Backlog(limits: Self.bytesMax...Self.bytesMax) } }
+    func restore() { if !isKept, !has(.forgetFeedTail) { begin() } }
+
+    private func begin() {
+        (entries, released) = (Backlog(limits: Self.bytesMax...Self.bytesMax), Array(repeating: .zero, count: ShardID.count))
+    }
 
     func add(_ entry: LogEntry, of shard: ShardID) {
         entries?.add(entry, of: shard)
-        guard entries?.bytes ?? 0 > Self.bytesMax else { return }
-        entries?.shrink(prefetch: { _ in }, remove: { released[$0] = $1 })
+        guard entries?.bytes ?? 0 > Self.bytesMax + Self.stepBytes else { return }
+        entries?.shrink(prefetch: { _ in }, remove: { released[$0.index] = $1 })
     }
 
     /// How far the shard's log may be trimmed, up to `version`.
     @inline(never)
     func trimmable(of shard: ShardID, through version: Version) -> Version {
-        isKept && !has(.trimFeedTail) ? min(version, released[shard] ?? .zero) : version
+        isKept && !has(.trimFeedTail) ? min(version, released[shard.index]) : version
     }
 }

@@ -274,6 +274,7 @@ extension Replicator {
         guard version > replica.log.start else { return }
         var version = replica.keepsLog(at: now) ? supplier.unpinned(of: replica, through: version, isFull: isFull) : version
         if reportsEntries, !isFull { version = feedTail.trimmable(of: replica.shard, through: version) }
+        guard version > replica.log.start else { return }
         let shard = replica.shard
         replica.log.trim(through: version) { old in
             store.removeLogEntry(old, of: shard)

@@ -155,6 +155,7 @@ package struct ShardLog: ~Copyable {
     /// - Parameter each: is told the version of each of them.
     package mutating func trim(through version: Version, _ each: (Version) -> Void) {
         while pending > 0, let first = entries.first?.version, first <= version {
+            entries.prefetchObject(following: 0)
             each(first)
             _ = entries.popFirst()
             pending -= 1

@@ -70,9 +70,13 @@ struct Checkpoint {
         let records: RecordChanges = records(of: family)
         withUnsafeTemporaryAllocation(of: UInt64.self, capacity: changes.count) { hashes in
             var count: Int = 0
-            for case .put(family, let key, _) in changes {
-                hashes.initializeElement(at: count, to: records.prefetchBucket(of: key))
-                count += 1
+            for change in changes {
+                switch change {
+                case .put(family, let key, _), .delete(family, let key):
+                    hashes.initializeElement(at: count, to: records.prefetchBucket(of: key))
+                    count += 1
+                default: break
+                }
             }
             for hash in hashes[..<count] { records.prefetchRecord(hash: hash) }
         }

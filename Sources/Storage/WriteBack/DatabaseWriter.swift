@@ -15,6 +15,8 @@ struct DatabaseWriter {
     static let keysReadMax = 1_000
     /// RocksDB gets a checkpoint in batches of this size, so that its memory stays within bounds.
     private static let batchBytes: Int = 1 << 20
+    /// Log entries are usually deleted at once, and so stay in the processor's cache. A follower or an absent member keeps more.
+    private static let cachedLogBytesMax: Int = 256 << 10
 
     let database: RocksDatabase
     private let checkpointBytes: Int
@@ -198,6 +200,7 @@ extension DatabaseWriter: ReplayTarget {
     mutating func make(_ changes: ArraySlice<LogChange>) throws(StorageFailure) {
         checkpoint.prefetch(changes, of: .data)
         checkpoint.prefetch(changes, of: .meta)
+        if checkpoint.log.bytes > Self.cachedLogBytesMax { checkpoint.prefetch(changes, of: .log) }
         for change in changes {
             if case .clear(let slot) = change { try clear(slot) } else { checkpoint.add(change, isReplay: taken < replayTo) }
         }

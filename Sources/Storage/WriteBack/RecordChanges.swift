@@ -139,7 +139,7 @@ final class RecordChanges {
         let word: UInt64 = buckets[firstBucket(for: hash)]
         guard word != 0, (word ^ hash) & ~Self.offsetMask == 0 else { return }
         let record: UnsafeMutableRawPointer = address(Int(word & Self.offsetMask) - 1)
-        for line in 0..<3 { torc_prefetch(record + 64 * line) }
+        for line in 0..<4 { torc_prefetch(record + 64 * line) }
     }
 
     private func hash(_ key: Bytes) -> UInt64 { torc_xxh3(key.baseAddress, key.count, seed) }
