@@ -19,11 +19,13 @@ from wire import Errand, Link, encode, exchange
 from .harness import ReferenceRing, positive, processor_seconds, torc, wait_for
 
 SHORT = {"mib": 1, "rounds": 1, "divisor": 100}
+CONNECTIONS: int = 50
+CPU: str = "nodes' µs per write"
 # A name, the number of requests, and further arguments of redis-benchmark. The pipelined SETs last for several checkpoints.
 LOADS: list[tuple[str, int, list[str]]] = [
     ("SET", 100_000, ["SET", "key:__rand_int__", "v" * 100]),
     ("SET, pipelines of 16", 3_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
-    # The nodes keep ten seconds of writes for the archive. Only a longer load shows the cost once that memory has stopped growing.
+    # This shows the cost once the memory for the nodes' backlog has stopped growing.
     ("SET, pipelines of 16, sustained", 12_000_000, ["-P", "16", "SET", "key:__rand_int__", "v" * 100]),
     ("HSET of one hash, pipelines of 16", 400_000, ["-P", "16", "HSET", "hash", "field:__rand_int__", "v" * 100]),
 ]
@@ -34,6 +36,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-value", type=positive, default=1_000, help="bytes of each restored value")
     parser.add_argument("-rounds", type=positive, default=3, help="runs of each load and restore")
     parser.add_argument("-nodes", type=positive, default=3, help="size of the ring under load")
+    parser.add_argument("-spread", action="store_true", help="spreads the clients over all nodes")
     parser.add_argument("-no-loads", action="store_true", help="measures only the restore")
     parser.add_argument("-load", choices=[name for name, _, _ in LOADS], help="runs only this load")
     parser.add_argument("-divisor", type=positive, default=1, help="divides the number of requests")
@@ -58,19 +61,28 @@ def lag(files: Path) -> float:
     return time.time() - max(int(path.name[-13:]) for path in files.glob("changes-*[0-9]")) / 1_000
 
 
-def measure_load(nodes: int, count: int, arguments: list[str], archives: bool) -> dict[str, float]:
+def start_load(nodes: list[Server], count: int, arguments: list[str]) -> list[Server]:
+    """The nodes share the requests and the connections."""
+    loads: list[Server] = [Server(0) for _ in nodes]
+    shares: list[str] = ["-n", str(count // len(nodes)), "-c", str(round(CONNECTIONS / len(nodes)))]
+    for load, node in zip(loads, nodes, strict=True):
+        load.launch(["redis-benchmark", "-p", str(node.port), *shares, "-r", "100000", "-q", *arguments], folder("torc-load."))
+    return loads
+
+
+def measure_load(options: argparse.Namespace, count: int, arguments: list[str], archives: bool) -> dict[str, float]:
     """Each run gets a new ring, since a ring goes on keeping changes after its follower has gone."""
-    ring: Ring = ReferenceRing(nodes)
+    ring: Ring = ReferenceRing(options.nodes)
     archive, files = start_archive(ring) if archives else (None, None)
-    load: Server = Server(0)
     (before, began), lags = (processor_seconds(ring.nodes), time.monotonic()), [0.0]
-    load.launch(["redis-benchmark", "-p", str(ring.nodes[0].port), "-n", str(count), "-r", "100000", "-q", *arguments], folder("torc-load."))
-    while load.is_alive():
+    loads: list[Server] = start_load(ring.nodes if options.spread else ring.nodes[:1], count, arguments)
+    while any(load.is_alive() for load in loads):
         time.sleep(0.1)
         if files:
             lags.append(lag(files))
-    row: dict[str, float] = {"nodes' µs per write": (processor_seconds(ring.nodes) - before) / count * 1e6}
+    row: dict[str, float] = {CPU: (processor_seconds(ring.nodes) - before) / count * 1e6}
     row["writes per second"] = count / (time.monotonic() - began)
+    row["largest node's MiB"] = max(node.memory("VmHWM") for node in ring.nodes) / 2**20
     if archive and files:
         row |= {"archive's µs per write": processor_seconds([archive]) / count * 1e6, "archive's MiB": archive.memory("VmHWM") / 2**20}
         row["longest lag in s"] = max(lags)
@@ -153,10 +165,12 @@ def run(options: argparse.Namespace) -> None:
             continue
         count: int = usual // options.divisor
         runs: list[list[dict[str, float]]] = [
-            [measure_load(options.nodes, count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)
+            [measure_load(options, count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)
         ]
         for index, label in enumerate(("alone", "with an archive")):
             figures: list[str] = [f"{key} {statistics.median(pair[index][key] for pair in runs):.1f}" for key in runs[0][index]]
             print(f"{name}, {label}: {', '.join(figures)}", flush=True)
+        added: list[float] = sorted(both[CPU] / max(alone[CPU], 0.001) - 1 for alone, both in runs)
+        print(f"{name}: the archive adds {statistics.median(added):+.0%} (rounds: {' '.join(f'{each:+.0%}' for each in added)})", flush=True)
     if options.mib:
         measure_restore(options)
