@@ -228,7 +228,9 @@ let package = Package(
             "ClusterTests",
             of: ["TorcTestSupport", "TorcTestStore", "TorcProcedures", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
         tests("HistoryTests", of: ["TorcHistory", "TorcBase"]),
-        tests("SimulatorTests", of: ["TorcTestShards", "TorcSimulator", "TorcCluster", "TorcWire", "TorcModel", "TorcBase"]),
+        tests(
+            "SimulatorTests",
+            of: ["TorcTestShards", "TorcSimulator", "TorcCluster", "TorcFeed", "TorcWire", "TorcModel", "TorcBase"]),
         tests("StorageTests", of: ["TorcTestShards", "TorcStorage", "TorcStore", "TorcModel", "TorcBase"], linker: [faultyDisk]),
         tests("CryptoTests", of: ["TorcCrypto"]),
         tests("S3Tests", of: ["TorcS3"]),

@@ -31,6 +31,9 @@ package struct FeedCursor {
         (self.filter, readers, latestWrite) = (filter, progress.logs.map { Reader(log: $0) }, progress.latestWrite)
     }
 
+    /// How far it has turned entries into records.
+    package var progress: FeedProgress { FeedProgress(readers.map(\.log)) }
+
     /// The positions after which it needs more.
     package var wanted: [FeedPosition] { readers.filter { $0.pending.isEmpty && $0.junction == nil }.map(\.log.position) }
 
@@ -90,7 +93,7 @@ package struct FeedCursor {
     }
 
     private mutating func finishChunk(at point: FeedChunk.Point?) -> FeedChunk {
-        var chunk: FeedChunk = FeedChunk(endingAt: FeedProgress(readers.map(\.log)))
+        var chunk: FeedChunk = FeedChunk(endingAt: progress)
         (chunk.records, chunk.point, chunk.progress.latestWrite) = (records.bytes, point, latestWrite)
         chunk.spans = exchange(&spans, with: [])
         records = ByteWriter(reserving: min(records.count, Self.chunkBytes))

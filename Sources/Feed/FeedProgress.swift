@@ -17,6 +17,8 @@ package struct FeedProgress: Equatable, Sendable {
 
     package init(_ logs: [Log]) { self.logs = logs }
 
+    package var positions: [FeedPosition] { logs.map(\.position) }
+
     /// The start of a new follower.
     /// - Parameter tables: `FeedReply.shards` of some nodes. The first says which logs there are.
     /// - Returns: nil if none of them holds one of those logs.

@@ -64,8 +64,8 @@ extension HTTPConversation {
     }
 
     /// `POST /cluster/feed`: the node answers from its own memory.
-    func readFeed(after positions: [FeedPosition]) -> HTTPResponse {
-        guard let reply = clients.ring?.feed(after: positions) else {
+    func readFeed(_ request: FeedRequest) -> HTTPResponse {
+        guard let reply = clients.ring?.readFeed(request) else {
             guard clients.ring?.isReady == true else { return HTTPResponse(HTTPFault(.unavailable("this node is not ready"))) }
             return HTTPResponse(HTTPFault(.conflict, StandbyJob.needsWideShards))
         }

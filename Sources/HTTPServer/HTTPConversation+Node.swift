@@ -27,7 +27,7 @@ extension HTTPConversation {
             case .write(let parts): beginJob(exchange) { restore(parts, of: request) }
             }
         case .note(let note, let time): beginJob(exchange) { write(note, time) }
-        case .feed(let positions): say(readFeed(after: positions), exchange)
+        case .feed(let request): say(readFeed(request), exchange)
         case .standby(let request): beginJob(exchange) { StandbyJob(for: self).run(request) }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .admin(let operation):

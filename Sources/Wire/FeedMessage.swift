@@ -1,4 +1,5 @@
 import TorcBase
+import TorcModel
 
 /// What nodes tell each other while the ring's changes are followed (docs/design/feed.md).
 package enum FeedMessage: Equatable, Sendable {
@@ -6,6 +7,8 @@ package enum FeedMessage: Equatable, Sendable {
     case followed(milliseconds: UInt32)
     /// Begin no cut for a moment, since a large transaction is being prepared.
     case holdCuts
+    /// A follower has given this to the sender.
+    case bookmark(FeedBookmark)
 }
 
 extension FeedMessage: WireFormat {
@@ -15,6 +18,9 @@ extension FeedMessage: WireFormat {
             writer.write(UInt8(1))
             writer.write(milliseconds)
         case .holdCuts: writer.write(UInt8(2))
+        case .bookmark(let bookmark):
+            writer.write(UInt8(3))
+            writer.write(bookmark)
         }
     }
 
@@ -22,6 +28,7 @@ extension FeedMessage: WireFormat {
         switch try reader.readUInt8() {
         case 1: self = .followed(milliseconds: try reader.readUInt32())
         case 2: self = .holdCuts
+        case 3: self = .bookmark(try reader.read())
         default: throw .invalid("message of the feed")
         }
     }

@@ -279,6 +279,46 @@ class Restores(Base):
         self.assertIn("nothing was restored", torc(self.ring, "restore", self.archive, "-at", "latest", "-flush", code=2))
         self.assertEqual(set(content(self.ring.nodes[0])), {(0, b"first"), (0, b"unseen")})
 
+    def backlog_mib(self):
+        pages = [self.enterContext(urllib.request.urlopen(f"http://{HOST}:{node.port}/metrics")).read() for node in self.ring.nodes]
+        return [int(re.search(rb"\ntorc_feed_backlog_bytes (\d+)", page)[1]) >> 20 for page in pages]
+
+    def write_burst(self):
+        """More than the 64 MiB of the nodes' backlog."""
+        value = random.Random(1).randbytes(1 << 20)
+        with connect(self.ring.nodes[0]) as client:
+            for number in range(80):
+                client.set(f"large:{number % 4}", value)
+
+    def test_the_nodes_drop_a_burst_once_the_archive_and_the_standby_have_stored_it(self):
+        self.start()
+        standby = Follower(self.make_ring(1), "standby", servers(self.ring))
+        self.addCleanup(standby.end)
+        standby.await_text("caught up")
+        # Any burst is dropped after ten seconds, so a slower attempt proves nothing.
+        for _ in range(5):
+            began = time.monotonic()
+            self.write_burst()
+            until(lambda: max(self.backlog_mib()) <= 64, 60, "the burst is dropped")
+            if time.monotonic() - began < 9:
+                return
+        self.fail("no burst was dropped before its age required it")
+
+    def test_the_nodes_keep_a_burst_that_the_archive_has_read_but_not_stored(self):
+        self.start()
+        for _ in range(5):
+            stored, gaps = self.pass_time(), self.follower.text.count("new snapshot")
+            away = self.archive.rename(self.folder / "away")
+            self.write_burst()
+            self.follower.end()
+            away.rename(self.archive)
+            self.follower.start()
+            is_in_time = time.time() - stored < 6
+            self.pass_time()
+            if is_in_time:
+                return self.assertEqual(self.follower.text.count("new snapshot"), gaps)
+        self.fail("no attempt fitted into the ten seconds for which the nodes keep a burst")
+
     def test_the_window_moves_on_and_the_feed_needs_its_permission(self):
         client = self.enterContext(connect(self.ring.nodes[0]))
         rules = "on >secret %R~* +dump +scan +select +cluster|info +acl|list".split()

@@ -103,6 +103,7 @@ final class PeerMessageTests: XCTestCase {
             .dropQuery(DropQuery(item, copy: nil)),
             .dropQuery(DropQuery(item, copy: Vouch(shard: slot.shard, epoch: 3, position: version, digest: 1))),
             .feed(.followed(milliseconds: 900_000)), .feed(.holdCuts),
+            .feed(.bookmark(FeedBookmark(of: 7, at: [FeedPosition(in: .init(shard: slot.shard, shape: 2), at: version)]))),
             .cuts(latest: 9, [Cut(number: 8, slotsDone: 256)]),
             .dropGranted(item), .dropDelayed(DropDelay(item, .incomplete, nodes: [member.node])), .farewell, .farewellHeard,
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),

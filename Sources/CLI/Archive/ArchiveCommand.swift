@@ -69,6 +69,7 @@ final class ArchiveCommand {
                 let chunk: FeedChunk? = try tap.next(within: .milliseconds(100))
                 if let chunk { try add(chunk) }
                 if writer.isFull || writer.hasChunks && .now >= flushAt { try flush() }
+                tap.noteStored(writer.storedProgress)
                 guard writer.ownsFolder else { continue }
                 try superviseSnapshots()
                 if chunk == nil || !writer.hasChunks { tidy() }

@@ -45,6 +45,8 @@ final class ArchiveWriter {
 
     /// Where the feed has to go on; nil if it starts anew.
     var progress: FeedProgress? { open.end.logs.isEmpty ? nil : open.end }
+    /// Where a restart would go on; nil if it would start anew.
+    var storedProgress: FeedProgress? { open.start.logs.isEmpty ? nil : open.start }
     var hasChunks: Bool { !open.chunks.isEmpty }
     var isFull: Bool { openBytes >= Self.segmentBytes }
     /// The one that the present state is restored from, or soon will be.

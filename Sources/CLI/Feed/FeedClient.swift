@@ -30,6 +30,7 @@ final class FeedClient {
     private static let busyBytes: Int = 256 << 10
 
     private let place: RingPlace
+    private let follower: UInt64 = UInt64.random(in: 0 ... .max)
     /// The preferred one first.
     private var nodes: [Node]
     private var lostSince: [FeedPosition: ContinuousClock.Instant] = [:]
@@ -44,7 +45,7 @@ final class FeedClient {
         var tables: [[FeedPosition]] = []
         lostSince = [:]
         for node in nodes {
-            if let table = try ask(node, [])?.shards { tables.append(table) }
+            if let table = try ask(node, FeedRequest())?.shards { tables.append(table) }
             if let progress = FeedProgress(tables: tables) { return progress }
         }
         preferNextNode()
@@ -55,11 +56,14 @@ final class FeedClient {
     func preferNextNode() { nodes.append(nodes.removeFirst()) }
 
     /// Asks node after node, until each log has had an answer.
-    func poll(for cursor: inout FeedCursor) throws(CLIError) -> Outcome {
+    /// - Parameter resumesAt: the earliest progress from which this follower, or its next run, may ask.
+    func poll(for cursor: inout FeedCursor, resumesAt: FeedProgress) throws(CLIError) -> Outcome {
+        let bookmark: FeedBookmark = FeedBookmark(of: follower, at: resumesAt.positions)
         var (wanted, lost, hasJunction): ([FeedPosition], Set<FeedPosition>, Bool) = (cursor.wanted, [], false)
         replyBytes = 0
         for node in nodes where !wanted.isEmpty {
-            guard let answers = try ask(node, wanted)?.answers, answers.count == wanted.count else { continue }
+            let request: FeedRequest = FeedRequest(after: wanted, bookmark: bookmark)
+            guard let answers = try ask(node, request)?.answers, answers.count == wanted.count else { continue }
             wanted = zip(wanted, answers).filter { position, answer in
                 if cursor.take(answer, after: position) {
                     if case .junction = answer { hasJunction = true }
@@ -80,11 +84,11 @@ final class FeedClient {
     }
 
     /// - Returns: nil if the node cannot answer for now.
-    private func ask(_ node: Node, _ positions: [FeedPosition]) throws(CLIError) -> FeedReply? {
+    private func ask(_ node: Node, _ request: FeedRequest) throws(CLIError) -> FeedReply? {
         guard .now >= node.retryAt else { return nil }
         let began: ContinuousClock.Instant = .now
         do throws(CLIError) {
-            let reply: FeedReply = try exchange(positions, with: node)
+            let reply: FeedReply = try exchange(request, with: node)
             learn(of: reply.nodes)
             return reply
         } catch {
@@ -96,12 +100,12 @@ final class FeedClient {
         }
     }
 
-    private func exchange(_ positions: [FeedPosition], with node: Node) throws(CLIError) -> FeedReply {
+    private func exchange(_ request: FeedRequest, with node: Node) throws(CLIError) -> FeedReply {
         let line: ServerLine =
             if let open = node.line { open } else { try place.connect(to: node.address, patience: Self.patience) }
         node.line = line
         var writer: ByteWriter = ByteWriter()
-        writer.write(positions)
+        writer.write(request)
         try line.ask("POST", HTTPNodeRequest.feedPath, writer.bytes)
         let body: [UInt8] = try line.readAnswer() ?? []
         replyBytes += body.count

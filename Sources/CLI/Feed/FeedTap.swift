@@ -13,8 +13,10 @@ final class FeedTap {
         let chunks: FeedQueue
         var failure: CLIError?
         var isStopped: Bool = false
+        /// Nil while a restart would begin with a new snapshot.
+        var stored: FeedProgress?
 
-        init(_ chunks: FeedQueue) { self.chunks = chunks }
+        init(_ chunks: FeedQueue, stored: FeedProgress?) { (self.chunks, self.stored) = (chunks, stored) }
     }
 
     private static let pollMicroseconds: UInt32 = 50_000
@@ -29,7 +31,7 @@ final class FeedTap {
         throws(CLIError)
     {
         try place.checkCanBeFollowed()
-        queue = Monitor(Queue(chunks))
+        queue = Monitor(Queue(chunks, stored: progress))
         try Background.start { [queue] in
             do throws(CLIError) { try Self.read(FeedClient(place), from: progress, filter, into: queue) } catch {
                 queue.withLock { $0.failure = error }
@@ -39,6 +41,9 @@ final class FeedTap {
     }
 
     deinit { queue.withLock { $0.isStopped = true } }
+
+    /// Call this once a restart would resume at `progress`. The nodes then need not keep a burst of earlier changes.
+    func noteStored(_ progress: FeedProgress?) { queue.withLock { $0.stored = progress } }
 
     /// - Returns: nil if none has come in that time.
     func next(within span: Duration) throws(CLIError) -> FeedChunk? {
@@ -81,7 +86,7 @@ final class FeedTap {
             }
             var outcome: FeedClient.Outcome = .idle
             if var current = cursor.take() {
-                outcome = try client.poll(for: &current)
+                outcome = try client.poll(for: &current, resumesAt: queue.withLock { $0.stored } ?? current.progress)
                 while let chunk = current.next() {
                     try add(chunk, to: queue)
                     if exchange(&hasWarned, with: false) { RingConfiguration.warn("the ring's changes are arriving again") }

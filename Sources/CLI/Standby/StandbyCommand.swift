@@ -110,6 +110,7 @@ final class StandbyCommand {
                 continue
             }
             guard try ring.apply(batch.takeSteps(), reaching: next) else { return }
+            tap.noteStored(chunk.progress)
             // The batch has shown that the source is still the same ring, and that nobody has taken over. PROMOTE makes the last copy.
             if next.phase != .final, let latest = watcher.takeLatest() { try adopt(latest) }
             guard next.phase != .partial, BackupCommand.now.milliseconds.less(next.time.milliseconds) < 2_000 else { continue }

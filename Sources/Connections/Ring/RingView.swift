@@ -83,7 +83,7 @@ package protocol RingView: AnyObject {
     /// Records a FLUSHDB, FLUSHALL or SWAPDB in the log and in the ring's history.
     func noteFlush(_ command: String, at time: Timestamp, user: String, address: String)
     /// Nil unless the ring's shards are wide.
-    func feed(after positions: [FeedPosition]) -> FeedReply?
+    func readFeed(_ request: FeedRequest) -> FeedReply?
     /// Changes the ring's settings, and calls `take` with the result.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)
 }

@@ -177,6 +177,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case endFeedAtOwnPosition = "end-feed-at-own-position"
     case trimFeedTail = "trim-feed-tail"
     case forgetFeedTail = "forget-feed-tail"
+    case dropAtAnyBookmark = "drop-at-any-bookmark"
+    case keepBookmarksSecret = "keep-bookmarks-secret"
     case keepLatePrepares = "keep-late-prepares"
     case dropLateEffects = "drop-late-effects"
     case passLeftOutEffects = "pass-left-out-effects"

@@ -31,4 +31,11 @@ extension FeedPosition: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         try self.init(in: Log(shard: reader.read(), shape: reader.readUInt32()), at: reader.read())
     }
+
+    /// Reads a list that has at most one position for each shard.
+    static func readList(from reader: inout ByteReader) throws(DecodeError) -> [FeedPosition] {
+        let positions: [FeedPosition] = try reader.readArray(elementBytesMin: wireBytes)
+        guard positions.count <= ShardID.count else { throw .invalid("number of positions") }
+        return positions
+    }
 }

@@ -28,8 +28,8 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case pages(HTTPPagesRequest)
     /// Says that a backup or the archive holds the ring as it was at that time.
     case note(RingNote, Timestamp)
-    /// What follows these positions in the change feed.
-    case feed([FeedPosition])
+    /// Reads the change feed.
+    case feed(FeedRequest)
     case standby(HTTPStandbyRequest)
     case admin(AdminOperation)
 
@@ -76,10 +76,10 @@ extension HTTPNodeRequest {
         case Self.feedPath:
             try message.mustPost()
             var reader: ByteReader = ByteReader(message.body)
-            guard let positions: [FeedPosition] = try? reader.readArray(elementBytesMin: FeedPosition.wireBytes),
-                reader.isAtEnd, positions.count <= Slot.count
-            else { throw HTTPFault(.badRequest, "the body is no list of positions in the feed") }
-            self = .feed(positions)
+            guard let request: FeedRequest = try? reader.read(), reader.isAtEnd else {
+                throw HTTPFault(.badRequest, "the body is no list of positions in the feed")
+            }
+            self = .feed(request)
         case Self.backupsPath:
             try message.mustPost()
             let query: HTTPQuery = try HTTPQuery(target, known: ["time_ms", "archive"])

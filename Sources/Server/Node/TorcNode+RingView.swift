@@ -95,10 +95,10 @@ extension TorcNode: RingView {
         ringNode.history.flushes.add(item)
     }
 
-    func feed(after positions: [FeedPosition]) -> FeedReply? {
+    func readFeed(_ request: FeedRequest) -> FeedReply? {
         _ = now
         guard let ring = ringNode.ringID, ringNode.layout.hasWideShards, ringNode.replicator.areAllShardsWide else { return nil }
-        var reply: FeedReply = ringNode.service.feed.reply(to: positions)
+        var reply: FeedReply = ringNode.service.feed.reply(to: request)
         (reply.ring, reply.nodes) = (ring.description, nodes.filter { $0.status != .down }.map(\.address))
         return reply
     }

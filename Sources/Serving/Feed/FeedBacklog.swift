@@ -4,19 +4,25 @@ import TorcModel
 /// The entries that this node has applied lately, kept in memory for followers. Unlike a shard's log it outlasts splits, merges and the
 /// node's membership, and nothing in the ring waits for it.
 ///
-/// Invariant: a block holds consecutive entries of one log, starting right after `start`.
+/// Invariants:
+/// - A block holds consecutive entries of one log, starting right after `start`.
+/// - Below `bytesMax`, an entry is dropped only when it expires. Up to `burstBytesMax` it stays for `burstSpan` if a follower needs it.
 final class FeedBacklog {
     private final class Block {
         let log: FeedPosition.Log
         let start: Version
         let since: Instant
+        let closesAt: Instant
         var end: Version
-        var entries: [LogEntry] = []
+        var entries: Deque<LogEntry> = Deque()
         var bytes: Int = 0
 
         init(_ log: FeedPosition.Log, after start: Version, now: Instant) {
-            (self.log, self.start, end, since) = (log, start, start, now)
+            (self.log, self.start, end, since, closesAt) = (log, start, start, now, now + FeedBacklog.blockSpan)
         }
+
+        /// Old entries are not in the processor's cache. Fetching them also helps the new entries that reuse their memory.
+        deinit { while entries.popFirst() != nil { entries.prefetchObject(following: 0) } }
     }
 
     private final class Chain { var blocks: Deque<Block> = Deque() }
@@ -25,27 +31,39 @@ final class FeedBacklog {
     private static let blockSpan: Duration = .seconds(1)
     /// The memory of an entry beyond its `size`.
     private static let overheadBytes: Int = 96
-    /// Entries younger than this are dropped only at the burst limit.
-    private static let burstSpan: Duration = .seconds(10)
+    /// The end of a burst is freed in steps of this size, so that the loop does not stall.
+    private static let freedBytesMax: Int = 8 << 20
+    static let burstSpan: Duration = .seconds(10)
 
     private let bytesMax: Int
     private let burstBytesMax: Int
     /// Both oldest first.
     private var blocks: Deque<Block> = Deque()
     private var chains: [FeedPosition.Log: Chain] = [:]
-    /// The block of the latest entry, which saves a lookup.
-    private var latest: Block?
+    /// Each shard's latest block, which saves hashing its log.
+    private var latest: [Block?] = Array(repeating: nil, count: ShardID.count)
     private var junctions: [(junction: FeedAnswer.Junction, since: Instant)] = []
     private(set) var bytes: Int = 0
+    var followers: FeedFollowers
 
-    init(bytesMax: Int, burstBytesMax: Int) { (self.bytesMax, self.burstBytesMax) = (bytesMax, max(bytesMax, burstBytesMax)) }
+    init(bytesMax: Int, burstBytesMax: Int, followers: FeedFollowers) {
+        (self.bytesMax, self.burstBytesMax, self.followers) = (bytesMax, max(bytesMax, burstBytesMax), followers)
+    }
 
     func add(_ entry: LogEntry, after previous: Version, in log: FeedPosition.Log, now: Instant) {
         let block: Block = openBlock(of: log, after: previous, now: now)
         let size: Int = entry.size + Self.overheadBytes
         block.entries.append(entry)
         (block.end, block.bytes, bytes) = (entry.version, block.bytes + size, bytes + size)
-        while bytes > bytesMax, let oldest = blocks.first, bytes > burstBytesMax || now.since(oldest.since) > Self.burstSpan {
+        if block.entries.count == 1 || bytes > burstBytesMax { shrink(now: now) }
+    }
+
+    private func shrink(now: Instant) {
+        while bytes > burstBytesMax { dropOldest() }
+        let target: Int = max(bytesMax, bytes - Self.freedBytesMax)
+        while bytes > target, let oldest = blocks.first,
+            now.since(oldest.since) > Self.burstSpan || !followers.need(FeedPosition(in: oldest.log, at: oldest.end), now: now)
+        {
             dropOldest()
         }
     }
@@ -53,21 +71,25 @@ final class FeedBacklog {
     func add(_ junction: FeedAnswer.Junction, now: Instant) { junctions.append((junction, now)) }
 
     private func openBlock(of log: FeedPosition.Log, after previous: Version, now: Instant) -> Block {
-        if latest?.log != log { latest = chains[log]?.blocks.last }
-        if let latest, latest.end == previous, latest.bytes < Self.blockBytesMax, now.since(latest.since) < Self.blockSpan {
-            return latest
+        if let open = latest[log.shard.index], open.log == log, open.end == previous, open.bytes < Self.blockBytesMax,
+            now < open.closesAt
+        {
+            return open
         }
         let block: Block = Block(log, after: previous, now: now)
         blocks.append(block)
         if chains[log] == nil { chains[log] = Chain() }
         chains[log]?.blocks.append(block)
-        latest = block
+        latest[log.shard.index] = block
         return block
     }
 
-    func dropAll(olderThan age: Duration, now: Instant) {
+    /// Drops the entries and junctions that are older than `age`, and ends a burst that nobody needs any more.
+    func expire(olderThan age: Duration, now: Instant) {
         while let oldest = blocks.first, now.since(oldest.since) > age { dropOldest() }
         junctions.removeAll { now.since($0.since) > age }
+        followers.forgetSilent(now: now)
+        shrink(now: now)
     }
 
     private func dropOldest() {
@@ -75,7 +97,7 @@ final class FeedBacklog {
         bytes -= block.bytes
         _ = chains[block.log]?.blocks.popFirst()
         if chains[block.log]?.blocks.isEmpty == true { chains[block.log] = nil }
-        if latest === block { latest = nil }
+        if latest[block.log.shard.index] === block { latest[block.log.shard.index] = nil }
     }
 
     func junction(at position: FeedPosition) -> FeedAnswer.Junction? {
@@ -90,10 +112,12 @@ final class FeedBacklog {
         let all: Range<Int> = 0..<chain.blocks.count
         for number in all.partition(isBefore: { chain.blocks[$0].end <= position.version })..<all.upperBound {
             let block: Block = chain.blocks[number]
-            let first: Int = block.entries.indices.partition { block.entries[$0].version <= reached }
+            let first: Int = (0..<block.entries.count).partition { block.entries[$0].version <= reached }
             guard (first == 0 ? block.start : block.entries[first - 1].version) == reached || skipsHoles else { break }
-            for entry in block.entries[first...] {
+            for index in first..<block.entries.count {
                 guard bytes < bytesMax else { return found }
+                block.entries.prefetchObject(following: index)
+                let entry: LogEntry = block.entries[index]
                 found.append(entry)
                 (reached, bytes) = (entry.version, bytes + entry.size)
             }

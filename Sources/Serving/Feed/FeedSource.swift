@@ -7,6 +7,7 @@ import TorcWire
 /// applies, and hands them to whoever asks. It need not lead for that, since a committed entry never changes.
 package final class FeedSource: ServingPart {
     private static let replyBytesMax: Int = 2 << 20
+    private static let bookmarkPeriod: Duration = .milliseconds(250)
 
     /// Nil while the ring has no follower.
     private var backlog: FeedBacklog? {
@@ -19,6 +20,7 @@ package final class FeedSource: ServingPart {
     /// The end of the lease that a start has taken from the disk. It is not passed on, since the follower may be long gone.
     private var resumedUntil: Instant = .zero
     private var announceAt: Instant = .zero
+    private var announceBookmarksAt: Instant = .zero
     private lazy var clock: FeedClock = attached(FeedClock(replicator))
 
     private var lease: Duration { service.settings.feedLease }
@@ -27,9 +29,10 @@ package final class FeedSource: ServingPart {
 
     // MARK: Followers
 
-    /// - Parameter positions: none asks where the logs are now.
-    package func reply(to positions: [FeedPosition]) -> FeedReply {
+    package func reply(to request: FeedRequest) -> FeedReply {
+        let positions: [FeedPosition] = request.positions
         extendLease(by: lease)
+        if let bookmark = request.bookmark { backlog?.followers.note(bookmark, isAnnounced: false, now: now) }
         if now >= announceAt {
             announceAt = now + lease / 30
             for node in replicator.connectedPeers { announce(to: node) }
@@ -77,6 +80,7 @@ package final class FeedSource: ServingPart {
         guard replicator.feedTail.isKept else { return }
         resumedUntil = now + lease
         keepEntries()
+        backlog?.followers.expectUnknown(now: now)
         for replica in replicator.configurations.wideShards.map({ replica($0.shard) }) {
             var previous: Version = replica.log.start
             for entry in replica.log.entries(after: previous) where entry.version <= replica.log.commit {
@@ -87,7 +91,9 @@ package final class FeedSource: ServingPart {
 
     private func keepEntries() {
         guard backlog == nil else { return }
-        backlog = FeedBacklog(bytesMax: service.settings.feedBytesMax, burstBytesMax: service.settings.feedBurstBytesMax)
+        backlog = FeedBacklog(
+            bytesMax: service.settings.feedBytesMax, burstBytesMax: service.settings.feedBurstBytesMax,
+            followers: FeedFollowers(forgettingAfter: FeedBacklog.burstSpan, trustsAny: has(.dropAtAnyBookmark)))
     }
 
     /// Earlier releases, which would not understand the message, are in no ring that has wide shards.
@@ -96,10 +102,21 @@ package final class FeedSource: ServingPart {
         send(.feed(.followed(milliseconds: UInt32(clamping: followedUntil.since(now).wholeMilliseconds))), to: node)
     }
 
+    private func announceBookmarks(of backlog: FeedBacklog) {
+        guard now >= announceBookmarksAt, !replicator.configurations.wideShards.isEmpty, !has(.keepBookmarksSecret) else {
+            return
+        }
+        announceBookmarksAt = now + Self.bookmarkPeriod
+        for bookmark in backlog.followers.takeUnannounced() {
+            for node in replicator.connectedPeers { send(.feed(.bookmark(bookmark)), to: node) }
+        }
+    }
+
     func onMessage(_ message: FeedMessage) {
         switch message {
         case .followed(let milliseconds): extendLease(by: min(.milliseconds(milliseconds), lease))
         case .holdCuts: clock.hold()
+        case .bookmark(let bookmark): backlog?.followers.note(bookmark, isAnnounced: true, now: now)
         }
     }
 
@@ -108,7 +125,8 @@ package final class FeedSource: ServingPart {
     func onTick() {
         guard let backlog else { return }
         guard now < max(followedUntil, resumedUntil) else { return self.backlog = nil }
-        backlog.dropAll(olderThan: lease, now: now)
+        backlog.expire(olderThan: lease, now: now)
+        announceBookmarks(of: backlog)
         clock.onTick()
     }
 

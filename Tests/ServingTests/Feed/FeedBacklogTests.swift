@@ -7,6 +7,16 @@ import XCTest
 final class FeedBacklogTests: XCTestCase {
     private let log = FeedPosition.Log(shard: ShardID(0)!, shape: 1)
 
+    private func makeBacklog(bytesMax: Int, burstBytesMax: Int) -> FeedBacklog {
+        FeedBacklog(bytesMax: bytesMax, burstBytesMax: burstBytesMax, followers: FeedFollowers(forgettingAfter: .seconds(10)))
+    }
+
+    private func note(follower: UInt64, at sequence: UInt64, in backlog: FeedBacklog) {
+        let position = FeedPosition(in: log, at: Version(epoch: 1, sequence: sequence))
+        backlog.followers.note(FeedBookmark(of: follower, at: [position]), isAnnounced: false, now: .zero)
+        backlog.expire(olderThan: .seconds(900), now: .zero)
+    }
+
     private func add(_ sequences: ClosedRange<UInt64>, to backlog: FeedBacklog, atSecond second: Int) {
         for sequence in sequences {
             let version = Version(epoch: 1, sequence: sequence)
@@ -23,7 +33,7 @@ final class FeedBacklogTests: XCTestCase {
     }
 
     func test_entries_continueAcrossBlocks_butNeverAcrossAHole() {
-        let backlog = FeedBacklog(bytesMax: .max, burstBytesMax: .max)
+        let backlog = makeBacklog(bytesMax: .max, burstBytesMax: .max)
         add(1...2, to: backlog, atSecond: 0)
         add(3...4, to: backlog, atSecond: 5)
         add(7...8, to: backlog, atSecond: 5)
@@ -33,7 +43,8 @@ final class FeedBacklogTests: XCTestCase {
     }
 
     func test_memory_exceedsItsLimitOnlyForRecentEntries_andNeverTheBurstLimit() {
-        let backlog = FeedBacklog(bytesMax: 200_000, burstBytesMax: 1_000_000)
+        let backlog = makeBacklog(bytesMax: 200_000, burstBytesMax: 1_000_000)
+        note(follower: 1, at: 0, in: backlog)
         add(1...900, to: backlog, atSecond: 0)
         XCTAssertEqual(read(backlog, after: 0).count, 900)
         add(901...2_000, to: backlog, atSecond: 1)
@@ -41,5 +52,27 @@ final class FeedBacklogTests: XCTestCase {
         add(2_001...2_001, to: backlog, atSecond: 20)
         XCTAssertLessThanOrEqual(backlog.bytes, 200_000)
         XCTAssertEqual(read(backlog, after: 1_998), [1_999, 2_000, 2_001])
+    }
+
+    func test_burst_isDroppedUpToTheSlowestFollower_butNotBelowTheLimit() {
+        let backlog = makeBacklog(bytesMax: 300_000, burstBytesMax: .max)
+        for follower: UInt64 in [1, 2] { note(follower: follower, at: 0, in: backlog) }
+        add(1...2_000, to: backlog, atSecond: 0)
+        note(follower: 1, at: 2_000, in: backlog)
+        XCTAssertEqual(read(backlog, after: 0).count, 2_000)
+        note(follower: 2, at: 1_000, in: backlog)
+        XCTAssertEqual([800, 1_000].map { read(backlog, after: $0).count }, [0, 1_000])
+        note(follower: 2, at: 2_000, in: backlog)
+        XCTAssertEqual([1_690, 1_850].map { read(backlog, after: $0).count }, [0, 150])
+    }
+
+    func test_largeBurst_isFreedInSteps() {
+        let backlog = makeBacklog(bytesMax: 0, burstBytesMax: .max)
+        note(follower: 1, at: 0, in: backlog)
+        add(1...12_000, to: backlog, atSecond: 0)
+        note(follower: 1, at: 12_000, in: backlog)
+        XCTAssertTrue((3_000_000...4_000_000).contains(backlog.bytes), "\(backlog.bytes)")
+        backlog.expire(olderThan: .seconds(900), now: .zero)
+        XCTAssertEqual(backlog.bytes, 0)
     }
 }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcFeed
 import TorcModel
 import XCTest
 
@@ -43,6 +44,50 @@ final class FollowerTests: XCTestCase {
             let follower = try XCTUnwrap(world.follower)
             XCTAssertEqual(follower.gapCount, 0, "seed \(ring.seed)")
             XCTAssertGreaterThan(follower.pointCount, 30, "seed \(ring.seed)")
+        }
+    }
+
+    /// Beside the simulator's follower, which keeps up, a second one tells one node that it has stored nothing for four seconds.
+    /// - Returns: how many answers of all nodes say that its next entry is lost, then and two seconds after it has caught up.
+    private func lossesOfSlowFollower(_ ring: (seed: UInt64, nodes: Int, layout: FaultKind), _ defect: Defect? = nil) -> [Int] {
+        var request = PlanRequest(seed: ring.seed)
+        (request.faults, request.nodes, request.span) = ([ring.layout, .feed], ring.nodes, .seconds(15))
+        var plan = Plan.made(by: request)
+        (plan.steps, plan.settings.serving.feedBytesMax, plan.settings.replication.defect) = ([], 2_000, defect)
+        let world = World(plan)
+        func replies(after positions: [FeedPosition]) -> [FeedReply] {
+            world.nodes.compactMap { $0.process?.service.feed.reply(to: FeedRequest(after: positions)) }
+        }
+        func tellOneNode() -> [FeedPosition] {
+            let positions = FeedProgress(tables: replies(after: []).map(\.shards))?.positions ?? []
+            _ = world.nodes[0].process?.service.feed.reply(to: FeedRequest(bookmark: FeedBookmark(of: 2, at: positions)))
+            return positions
+        }
+        world.begin()
+        world.workload.start()
+        world.follower?.start()
+        world.run(for: .seconds(10))
+        _ = tellOneNode()
+        world.run(for: .seconds(1))
+        let stored = tellOneNode()
+        return [4, 2].map { seconds in
+            world.run(for: .seconds(seconds))
+            XCTAssertNil(world.failure)
+            defer { _ = tellOneNode() }
+            return replies(after: stored).flatMap(\.answers).count { $0 == .lost }
+        }
+    }
+
+    func test_burst_staysOnAllNodes_untilTheSlowestFollowerHasStoredIt() {
+        for ring in rings {
+            let losses = lossesOfSlowFollower(ring)
+            XCTAssertEqual(losses.map { $0 > 0 }, [false, true], "seed \(ring.seed): \(losses)")
+        }
+    }
+
+    func test_burst_withoutTheRulesForBookmarks_isDroppedTooEarly() {
+        for defect in [Defect.dropAtAnyBookmark, .keepBookmarksSecret] {
+            XCTAssertGreaterThan(lossesOfSlowFollower(rings[1], defect)[0], 0, defect.rawValue)
         }
     }
 

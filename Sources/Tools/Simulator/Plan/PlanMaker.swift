@@ -104,6 +104,8 @@ struct PlanMaker {
         settings.serving.garbagePagesMax = 2
         settings.serving.feedLease = .seconds(10)
         if request.seed % 5 == 0 { (settings.serving.feedBytesMax, settings.serving.feedBurstBytesMax) = (20_000, 20_000) }
+        // Beyond that, only the follower's bookmark keeps entries.
+        if request.seed % 5 == 2 { settings.serving.feedBytesMax = 20_000 }
         // The workloads' values are short.
         (settings.serving.alwaysUsesLevelSix, settings.serving.patchBytesMin) = (request.seed % 4 < 2, 1)
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100

@@ -41,7 +41,7 @@ final class FeedWorkload: SideWorkload {
     private func begin(at node: RingNode) {
         if tables.count >= Self.attemptsMax { tables = [] }
         if tables.isEmpty { for slot in world.slots { shards[slot] = node.replicator.shard(of: slot) } }
-        tables.append(node.service.feed.reply(to: []).shards)
+        tables.append(node.service.feed.reply(to: FeedRequest()).shards)
         guard let progress = FeedProgress(tables: tables) else { return }
         (cursor, tables, losses, interval) = (FeedCursor(at: progress), [], [:], nil)
         for slot in world.slots {
@@ -60,7 +60,8 @@ final class FeedWorkload: SideWorkload {
             if clients.random.chance(permille: 50) { current = FeedCursor(at: chunk.progress) }
         }
         let wanted: [FeedPosition] = current.wanted
-        for (position, answer) in zip(wanted, node.service.feed.reply(to: wanted).answers) {
+        let request: FeedRequest = FeedRequest(after: wanted, bookmark: FeedBookmark(of: 1, at: current.progress.positions))
+        for (position, answer) in zip(wanted, node.service.feed.reply(to: request).answers) {
             if current.take(answer, after: position), case .junction = answer { junctionCount += 1 }
             if answer == .lost { losses[position, default: 0] += 1 }
             guard losses[position, default: 0] < Self.attemptsMax else { return gapCount += 1 }

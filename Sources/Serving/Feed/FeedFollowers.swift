@@ -1,0 +1,50 @@
+import TorcBase
+import TorcModel
+
+/// The bookmarks of the ring's followers, which say which entries somebody may still ask for.
+///
+/// Invariant: an entry is needed until every follower that was heard of within `span` has a bookmark at or after it.
+struct FeedFollowers {
+    private struct Follower {
+        let bookmark: FeedBookmark
+        let versions: [FeedPosition.Log: Version]
+        let heardAt: Instant
+        var isAnnounced: Bool
+    }
+
+    /// Further followers count as unknown ones.
+    private static let countMax: Int = 64
+
+    private let span: Duration
+    private let trustsAny: Bool
+    private var followers: [Follower] = []
+    private var unknownUntil: Instant = .zero
+
+    /// - Parameter trustsAny: the mutant `drop-at-any-bookmark`.
+    init(forgettingAfter span: Duration, trustsAny: Bool = false) { (self.span, self.trustsAny) = (span, trustsAny) }
+
+    /// - Parameter isAnnounced: true if another node has passed it on, false if it comes from the follower.
+    mutating func note(_ bookmark: FeedBookmark, isAnnounced: Bool, now: Instant) {
+        followers.removeAll { $0.bookmark.follower == bookmark.follower }
+        guard followers.count < Self.countMax else { return expectUnknown(now: now) }
+        let versions: [FeedPosition.Log: Version] = Dictionary(
+            bookmark.positions.map { ($0.log, $0.version) }, uniquingKeysWith: min)
+        followers.append(Follower(bookmark: bookmark, versions: versions, heardAt: now, isAnnounced: isAnnounced))
+    }
+
+    /// The bookmarks that the other nodes have yet to be told. Each is returned once.
+    mutating func takeUnannounced() -> [FeedBookmark] {
+        defer { for index in followers.indices { followers[index].isAnnounced = true } }
+        return followers.filter { !$0.isAnnounced }.map(\.bookmark)
+    }
+
+    /// For one `span`, all entries are needed, since there may be followers whose bookmarks are not here.
+    mutating func expectUnknown(now: Instant) { unknownUntil = now + span }
+
+    mutating func forgetSilent(now: Instant) { followers.removeAll { now.since($0.heardAt) > span } }
+
+    func need(_ entry: FeedPosition, now: Instant) -> Bool {
+        let lacks: (Follower) -> Bool = { $0.versions[entry.log] ?? .zero < entry.version }
+        return now < unknownUntil || (trustsAny ? followers.allSatisfy(lacks) : followers.contains(where: lacks))
+    }
+}
