@@ -159,6 +159,12 @@ def measure_restore(options: argparse.Namespace) -> None:
         print(f"restore to {label}: {seconds:.1f} s, {seconds / max(redis, 0.001):.1f} times that; the nodes' CPU {cpu:.1f} s, the busiest's {busiest:.1f} s")
 
 
+def describe_added(rounds: list[float]) -> str:
+    """The mean and its standard error. Rounds differ by more than the archive costs."""
+    error: str = f" ± {statistics.stdev(rounds) / len(rounds) ** 0.5:.0%}" if len(rounds) > 1 else ""
+    return f"the archive adds {statistics.mean(rounds):+.0%}{error} (rounds: {' '.join(f'{each:+.0%}' for each in sorted(rounds))})"
+
+
 def run(options: argparse.Namespace) -> None:
     for name, usual, arguments in [] if options.no_loads else LOADS:
         if options.load not in (None, name):
@@ -170,7 +176,6 @@ def run(options: argparse.Namespace) -> None:
         for index, label in enumerate(("alone", "with an archive")):
             figures: list[str] = [f"{key} {statistics.median(pair[index][key] for pair in runs):.1f}" for key in runs[0][index]]
             print(f"{name}, {label}: {', '.join(figures)}", flush=True)
-        added: list[float] = sorted(both[CPU] / max(alone[CPU], 0.001) - 1 for alone, both in runs)
-        print(f"{name}: the archive adds {statistics.median(added):+.0%} (rounds: {' '.join(f'{each:+.0%}' for each in added)})", flush=True)
+        print(f"{name}: {describe_added([both[CPU] / max(alone[CPU], 0.001) - 1 for alone, both in runs])}", flush=True)
     if options.mib:
         measure_restore(options)
