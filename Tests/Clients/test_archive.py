@@ -301,7 +301,7 @@ class Restores(Base):
             self.write_burst()
             until(lambda: max(self.backlog_mib()) <= 64, 60, "the burst is dropped")
             if time.monotonic() - began < 9:
-                return
+                return self.assertNotIn("new snapshot", self.follower.text + standby.text)
         self.fail("no burst was dropped before its age required it")
 
     def test_the_nodes_keep_a_burst_that_the_archive_has_read_but_not_stored(self):

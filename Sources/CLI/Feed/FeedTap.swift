@@ -13,7 +13,7 @@ final class FeedTap {
         let chunks: FeedQueue
         var failure: CLIError?
         var isStopped: Bool = false
-        /// Nil while a restart would begin with a new snapshot.
+        /// Nil if the follower stores no progress. It then needs only what it has not read.
         var stored: FeedProgress?
 
         init(_ chunks: FeedQueue, stored: FeedProgress?) { (self.chunks, self.stored) = (chunks, stored) }
@@ -42,7 +42,7 @@ final class FeedTap {
 
     deinit { queue.withLock { $0.isStopped = true } }
 
-    /// Call this once a restart would resume at `progress`. The nodes then need not keep a burst of earlier changes.
+    /// Call this once no restart can resume before `progress`. The nodes then need not keep a burst of earlier changes.
     func noteStored(_ progress: FeedProgress?) { queue.withLock { $0.stored = progress } }
 
     /// - Returns: nil if none has come in that time.

@@ -102,6 +102,7 @@ final class StandbyCommand {
                 continue
             }
             if chunk.isStart {
+                tap.noteStored(chunk.progress)
                 guard let end = try copy(beside: tap), let mask = ring.state?.mask else { return }
                 (chunk, batch) = (end, MirrorBatch(mask: mask))
             }

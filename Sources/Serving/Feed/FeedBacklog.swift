@@ -16,6 +16,7 @@ final class FeedBacklog {
         var end: Version
         var entries: Deque<LogEntry> = Deque()
         var bytes: Int = 0
+        var last: FeedPosition { FeedPosition(in: log, at: end) }
 
         init(_ log: FeedPosition.Log, after start: Version, now: Instant) {
             (self.log, self.start, end, since, closesAt) = (log, start, start, now, now + FeedBacklog.blockSpan)
@@ -55,17 +56,7 @@ final class FeedBacklog {
         let size: Int = entry.size + Self.overheadBytes
         block.entries.append(entry)
         (block.end, block.bytes, bytes) = (entry.version, block.bytes + size, bytes + size)
-        if block.entries.count == 1 || bytes > burstBytesMax { shrink(now: now) }
-    }
-
-    private func shrink(now: Instant) {
-        while bytes > burstBytesMax { dropOldest() }
-        let target: Int = max(bytesMax, bytes - Self.freedBytesMax)
-        while bytes > target, let oldest = blocks.first,
-            now.since(oldest.since) > Self.burstSpan || !followers.need(FeedPosition(in: oldest.log, at: oldest.end), now: now)
-        {
-            dropOldest()
-        }
+        while bytes > burstBytesMax { dropOldest(now: now) }
     }
 
     func add(_ junction: FeedAnswer.Junction, now: Instant) { junctions.append((junction, now)) }
@@ -84,16 +75,21 @@ final class FeedBacklog {
         return block
     }
 
-    /// Drops the entries and junctions that are older than `age`, and ends a burst that nobody needs any more.
+    /// Call this at each tick. It drops the entries and junctions that are older than `age`, and a step of a burst that is over.
     func expire(olderThan age: Duration, now: Instant) {
-        while let oldest = blocks.first, now.since(oldest.since) > age { dropOldest() }
+        while let oldest = blocks.first, now.since(oldest.since) > age { dropOldest(now: now) }
         junctions.removeAll { now.since($0.since) > age }
-        followers.forgetSilent(now: now)
-        shrink(now: now)
+        let target: Int = max(bytesMax, bytes - Self.freedBytesMax)
+        while bytes > target, let oldest = blocks.first,
+            now.since(oldest.since) > Self.burstSpan || !followers.need(oldest.last, now: now)
+        {
+            dropOldest(now: now)
+        }
     }
 
-    private func dropOldest() {
+    private func dropOldest(now: Instant) {
         guard let block = blocks.popFirst() else { return }
+        followers.noteDropped(block.last, now: now)
         bytes -= block.bytes
         _ = chains[block.log]?.blocks.popFirst()
         if chains[block.log]?.blocks.isEmpty == true { chains[block.log] = nil }

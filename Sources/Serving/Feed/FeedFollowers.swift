@@ -3,13 +3,15 @@ import TorcModel
 
 /// The bookmarks of the ring's followers, which say which entries somebody may still ask for.
 ///
-/// Invariant: an entry is needed until every follower that was heard of within `span` has a bookmark at or after it.
+/// Invariant: an entry is needed until every known follower has a bookmark at or after it.
 struct FeedFollowers {
     private struct Follower {
         let bookmark: FeedBookmark
         let versions: [FeedPosition.Log: Version]
         let heardAt: Instant
         var isAnnounced: Bool
+
+        func lacks(_ entry: FeedPosition) -> Bool { versions[entry.log] ?? .zero < entry.version }
     }
 
     /// Further followers count as unknown ones.
@@ -41,10 +43,12 @@ struct FeedFollowers {
     /// For one `span`, all entries are needed, since there may be followers whose bookmarks are not here.
     mutating func expectUnknown(now: Instant) { unknownUntil = now + span }
 
-    mutating func forgetSilent(now: Instant) { followers.removeAll { now.since($0.heardAt) > span } }
+    /// Forgets the followers that have been silent for `span` and can no longer resume. Silence alone may be an outage of the ring.
+    mutating func noteDropped(_ entry: FeedPosition, now: Instant) {
+        followers.removeAll { now.since($0.heardAt) > span && $0.lacks(entry) }
+    }
 
     func need(_ entry: FeedPosition, now: Instant) -> Bool {
-        let lacks: (Follower) -> Bool = { $0.versions[entry.log] ?? .zero < entry.version }
-        return now < unknownUntil || (trustsAny ? followers.allSatisfy(lacks) : followers.contains(where: lacks))
+        now < unknownUntil || (trustsAny ? followers.allSatisfy { $0.lacks(entry) } : followers.contains { $0.lacks(entry) })
     }
 }

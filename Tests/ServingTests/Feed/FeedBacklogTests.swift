@@ -50,6 +50,7 @@ final class FeedBacklogTests: XCTestCase {
         add(901...2_000, to: backlog, atSecond: 1)
         XCTAssertLessThanOrEqual(backlog.bytes, 1_000_000)
         add(2_001...2_001, to: backlog, atSecond: 20)
+        backlog.expire(olderThan: .seconds(900), now: .zero + .seconds(20))
         XCTAssertLessThanOrEqual(backlog.bytes, 200_000)
         XCTAssertEqual(read(backlog, after: 1_998), [1_999, 2_000, 2_001])
     }
@@ -64,6 +65,24 @@ final class FeedBacklogTests: XCTestCase {
         XCTAssertEqual([800, 1_000].map { read(backlog, after: $0).count }, [0, 1_000])
         note(follower: 2, at: 2_000, in: backlog)
         XCTAssertEqual([1_690, 1_850].map { read(backlog, after: $0).count }, [0, 150])
+    }
+
+    func test_burst_afterALongOutage_isKeptForAFollowerThatIsStillSilent() {
+        let backlog = makeBacklog(bytesMax: 200_000, burstBytesMax: .max)
+        add(1...500, to: backlog, atSecond: 0)
+        note(follower: 1, at: 500, in: backlog)
+        add(501...1_000, to: backlog, atSecond: 30)
+        backlog.expire(olderThan: .seconds(900), now: .zero + .seconds(31))
+        XCTAssertEqual([499, 500].map { read(backlog, after: $0).count }, [0, 500])
+    }
+
+    func test_burst_isNotKeptForASilentFollowerThatCannotResume() {
+        let backlog = makeBacklog(bytesMax: 200_000, burstBytesMax: .max)
+        note(follower: 1, at: 0, in: backlog)
+        add(1...1, to: backlog, atSecond: 0)
+        add(2...1_000, to: backlog, atSecond: 30)
+        backlog.expire(olderThan: .seconds(900), now: .zero + .seconds(31))
+        XCTAssertLessThanOrEqual(backlog.bytes, 200_000)
     }
 
     func test_largeBurst_isFreedInSteps() {

@@ -23,10 +23,12 @@ final class FeedFollowersTests: XCTestCase {
             [position(5), position(6), position(1, shape: 2)].map { followers.need($0, now: .zero) }, [false, true, true])
     }
 
-    func test_silentFollower_isForgotten() {
+    func test_droppedEntry_endsOnlyTheSilentFollowersThatLackIt() {
         note(1, at: 5)
         note(2, at: 8, second: 5)
-        followers.forgetSilent(now: .zero + .seconds(11))
+        followers.noteDropped(position(5), now: .zero + .seconds(11))
+        XCTAssertTrue(followers.need(position(6), now: .zero + .seconds(11)))
+        followers.noteDropped(position(9), now: .zero + .seconds(11))
         XCTAssertEqual([8, 9].map { followers.need(position($0), now: .zero + .seconds(11)) }, [false, true])
     }
 
