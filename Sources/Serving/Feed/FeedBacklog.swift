@@ -32,7 +32,7 @@ final class FeedBacklog {
     private static let blockSpan: Duration = .seconds(1)
     /// The memory of an entry beyond its `size`.
     private static let overheadBytes: Int = 96
-    /// The end of a burst is freed in steps of this size, so that the loop does not stall.
+    /// A burst shrinks by this much at a tick, so that freeing it does not stall the loop.
     private static let freedBytesMax: Int = 8 << 20
     static let burstSpan: Duration = .seconds(10)
 
@@ -45,6 +45,7 @@ final class FeedBacklog {
     private var latest: [Block?] = Array(repeating: nil, count: ShardID.count)
     private var junctions: [(junction: FeedAnswer.Junction, since: Instant)] = []
     private(set) var bytes: Int = 0
+    private var bytesAtLastTick: Int = 0
     var followers: FeedFollowers
 
     init(bytesMax: Int, burstBytesMax: Int, followers: FeedFollowers) {
@@ -79,7 +80,8 @@ final class FeedBacklog {
     func expire(olderThan age: Duration, now: Instant) {
         while let oldest = blocks.first, now.since(oldest.since) > age { dropOldest(now: now) }
         junctions.removeAll { now.since($0.since) > age }
-        let target: Int = max(bytesMax, bytes - Self.freedBytesMax)
+        let target: Int = max(bytesMax, bytesAtLastTick - Self.freedBytesMax)
+        defer { bytesAtLastTick = bytes }
         while bytes > target, let oldest = blocks.first,
             now.since(oldest.since) > Self.burstSpan || !followers.need(oldest.last, now: now)
         {

@@ -85,13 +85,14 @@ final class FeedBacklogTests: XCTestCase {
         XCTAssertLessThanOrEqual(backlog.bytes, 200_000)
     }
 
-    func test_largeBurst_isFreedInSteps() {
+    func test_largeBurst_isFreedInSteps_thatKeepUpWithNewEntries() {
         let backlog = makeBacklog(bytesMax: 0, burstBytesMax: .max)
-        note(follower: 1, at: 0, in: backlog)
         add(1...12_000, to: backlog, atSecond: 0)
+        note(follower: 1, at: 0, in: backlog)
         note(follower: 1, at: 12_000, in: backlog)
         XCTAssertTrue((3_000_000...4_000_000).contains(backlog.bytes), "\(backlog.bytes)")
-        backlog.expire(olderThan: .seconds(900), now: .zero)
+        add(12_001...24_000, to: backlog, atSecond: 0)
+        note(follower: 1, at: 24_000, in: backlog)
         XCTAssertEqual(backlog.bytes, 0)
     }
 }
