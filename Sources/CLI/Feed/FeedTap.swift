@@ -42,7 +42,7 @@ final class FeedTap {
 
     deinit { queue.withLock { $0.isStopped = true } }
 
-    /// Call this once no restart can resume before `progress`. The nodes then need not keep a burst of earlier changes.
+    /// Call this when a restart would resume at `progress` or later. The nodes may then drop earlier changes sooner.
     func noteStored(_ progress: FeedProgress?) { queue.withLock { $0.stored = progress } }
 
     /// - Returns: nil if none has come in that time.

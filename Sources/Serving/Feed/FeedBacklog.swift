@@ -32,7 +32,7 @@ final class FeedBacklog {
     private static let blockSpan: Duration = .seconds(1)
     /// The memory of an entry beyond its `size`.
     private static let overheadBytes: Int = 96
-    /// A burst shrinks by this much at a tick, so that freeing it does not stall the loop.
+    /// The backlog shrinks by at most this much per tick, so that freeing a burst does not stall the loop.
     private static let freedBytesMax: Int = 8 << 20
     static let burstSpan: Duration = .seconds(10)
 
@@ -76,7 +76,8 @@ final class FeedBacklog {
         return block
     }
 
-    /// Call this at each tick. It drops the entries and junctions that are older than `age`, and a step of a burst that is over.
+    /// Call this at each tick. It drops the entries and junctions older than `age`, and some of the entries above `bytesMax`
+    /// that are too old for a burst or that no follower needs.
     func expire(olderThan age: Duration, now: Instant) {
         while let oldest = blocks.first, now.since(oldest.since) > age { dropOldest(now: now) }
         junctions.removeAll { now.since($0.since) > age }

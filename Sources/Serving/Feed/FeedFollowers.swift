@@ -14,7 +14,7 @@ struct FeedFollowers {
         func lacks(_ entry: FeedPosition) -> Bool { versions[entry.log] ?? .zero < entry.version }
     }
 
-    /// Further followers count as unknown ones.
+    /// With more followers than this, all entries count as needed.
     private static let countMax: Int = 64
 
     private let span: Duration
@@ -34,7 +34,7 @@ struct FeedFollowers {
         followers.append(Follower(bookmark: bookmark, versions: versions, heardAt: now, isAnnounced: isAnnounced))
     }
 
-    /// The bookmarks that the other nodes have yet to be told. Each is returned once.
+    /// The bookmarks that this node has not sent to the others yet. Each is returned once.
     mutating func takeUnannounced() -> [FeedBookmark] {
         defer { for index in followers.indices { followers[index].isAnnounced = true } }
         return followers.filter { !$0.isAnnounced }.map(\.bookmark)
