@@ -56,6 +56,8 @@ package final class Coordinator: LocalCoordinator {
     private var wasOneShard: Bool = false
     /// Called when the ring has become one shard, or several.
     package var onShapeChange: () -> Void = {}
+    /// Called with a request's token when its leader's `running` restarts its timeout.
+    package var onToldToWait: (UInt64) -> Void = { _ in }
     var calls = SampledTimes<UInt64>()
     /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
@@ -302,6 +304,7 @@ package final class Coordinator: LocalCoordinator {
             guard request.target == node else { return }
             request.deadline = max(request.deadline, nextDeadline)
             if let fetch = request.operation.fetch { crossSlot.onToldToWait(fetch.owner) }
+            if request.onEnd == nil { onToldToWait(request.token) }
             inFlight.setAside(number)
         }
     }

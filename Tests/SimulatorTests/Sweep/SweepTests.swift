@@ -37,6 +37,11 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(request)).run())
     }
 
+    /// The request waits for a transaction's lock, and then crosses a slow link twice.
+    func test_requestToldToWait_withoutLongCommands_isNotTakenForHung() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 140_567_405_376))).run())
+    }
+
     /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60

@@ -28,6 +28,8 @@ struct AwaitedAnswer {
     var isUnnamed = false
     /// Whether that one has been there and awake all the while.
     var wasThere = true
+    /// When a leader last told that node to wait for it.
+    var toldToWaitAt: Instant?
 }
 
 extension AwaitedAnswer {

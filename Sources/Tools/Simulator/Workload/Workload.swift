@@ -195,6 +195,9 @@ final class Workload {
     /// A request is not timed out while it waits behind long commands.
     private static let roundsBehindLongCommands: Int = 10
 
+    /// A transaction that is being resolved also makes a leader send `running`, which restarts the timeout. It must not go on for longer.
+    private static let noticesMax: Duration = patience * 3
+
     /// A request that is open at a split waits its turn behind the others of its connection, and gets two more timeouts for that.
     private static let patienceAfterSplit: Duration = patience + .milliseconds(3_500)
 
@@ -205,10 +208,18 @@ final class Workload {
                 awaitAnswer(to: token, attempt: attempt, rounds: rounds - 1)
             } else if isAtRunningNode(item), let splitAt = world.nodes[item.node].splitAt, splitAt > since {
                 awaitAnswer(to: token, attempt: attempt, rounds: 1, for: (splitAt + Self.patienceAfterSplit).since(world.now))
+            } else if isAtRunningNode(item), let told = item.toldToWaitAt, told > since, told.since(item.begin) < Self.noticesMax
+            {
+                awaitAnswer(to: token, attempt: attempt, rounds: 1, for: (told + Self.patience).since(world.now))
             } else {
                 noAnswer(token)
             }
         }
+    }
+
+    func onToldToWait(_ sent: UInt64, at node: SimulatedNode) {
+        let token: UInt64 = sent & (1 << Self.tokenBits - 1)
+        if pending[token]?.node == node.number { pending[token]?.toldToWaitAt = world.now }
     }
 
     private func isAtRunningNode(_ item: AwaitedAnswer) -> Bool {

@@ -195,6 +195,7 @@ package final class SimulatedNode {
         process.coordinator.onShapeChange = { [unowned self, unowned process] in
             if !process.service.isOneShard { splitAt = world.now }
         }
+        process.coordinator.onToldToWait = { [unowned self] in world.workload.onToldToWait($0, at: self) }
         return process
     }
 
