@@ -3,8 +3,8 @@
 /// A low priority gives up the processors, but not the disk: checkpoints and compactions delay every sync of the log. So the
 /// write-back waits for the end of the burst, as long as the log has room.
 ///
-/// Invariants: it pauses only while between 1/8 and 7/8 of `DiskTuning.behindBytesMax` are unread, so no writer waits because of a
-/// pause. A burst that outlasts that room is a lasting load, and gets no further pause until the write-back has caught up.
+/// Invariants: it pauses only while between 1/32 and 7/8 of `DiskTuning.behindBytesMax` are unread, so no writer waits because of a
+/// pause. A burst that outlasts that room is a lasting load, and gets no further pause until it has ended and the write-back has caught up.
 struct BurstWatch {
     private static let interval: Duration = .milliseconds(500)
 
@@ -16,7 +16,8 @@ struct BurstWatch {
 
     init(_ tuning: DiskTuning) {
         bytesPerSecondMin = tuning.burstBytesPerSecond
-        room = tuning.behindBytesMax / 8..<tuning.behindBytesMax / 8 * 7
+        // The bound is low because a write-back that competes with the burst slows it down, and so may never fall far behind.
+        room = tuning.behindBytesMax / 32..<tuning.behindBytesMax / 8 * 7
     }
 
     /// - Parameter logBytes: all that have come to the log.
@@ -26,7 +27,8 @@ struct BurstWatch {
             isBursting = latest != nil && Double(logBytes - before) >= (now - since) / .seconds(1) * bytesPerSecondMin
             latest = (now, logBytes)
         }
-        if !room.contains(unreadBytes) { isRoomSpent = unreadBytes >= room.upperBound }
+        if unreadBytes >= room.upperBound { isRoomSpent = true }
+        if unreadBytes < room.lowerBound, !isBursting { isRoomSpent = false }
         return isBursting && room.contains(unreadBytes) && !isRoomSpent
     }
 }

@@ -3,6 +3,7 @@
 /// Invariant: the write-back pauses only while nothing waits for it.
 struct UrgencyGauge {
     private let nearLimitBytes: Int
+    private let farBehindBytes: Int
     /// Nil if pauses are forbidden.
     private var burst: BurstWatch?
     /// Only what RocksDB has can leave the table.
@@ -10,11 +11,16 @@ struct UrgencyGauge {
 
     init(_ tuning: DiskTuning) {
         nearLimitBytes = max(tuning.behindBytesMax / 2, tuning.behindBytesMax - tuning.checkpointBytes)
+        farBehindBytes = tuning.behindBytesMax / 2
         burst = tuning.rocks.isPatient ? BurstWatch(tuning) : nil
     }
 
     /// For a table that has overflowed: its leader stops admitting writes before a pause would end.
     mutating func forbidPauses() { burst = nil }
+
+    /// True if the log that is written now will be read so late that it is not worth a place in the page cache.
+    /// Never where pauses are forbidden: there, writers soon wait for the write-back to read it.
+    func isFarBehind(unreadBytes: Int) -> Bool { burst != nil && unreadBytes >= farBehindBytes }
 
     /// - Parameter logBytes: all that have come to the log.
     mutating func urgency(logBytes: Int, unreadBytes: Int, isDiskTight: Bool, at now: ContinuousClock.Instant)

@@ -100,6 +100,8 @@ final class WriteBack: Sendable {
         }
     }
 
+    private var isFarBehind: Bool { state.withLock { $0.gauge.isFarBehind(unreadBytes: $0.noted - $0.read) } }
+
     /// What no table file has yet, and what RocksDB has to merge.
     private func look(_ database: RocksDatabase) {
         room.look(waiting: state.withLock { $0.noted } - flushed.load(ordering: .relaxed) + database.mergeSpaceBytes)
@@ -224,8 +226,8 @@ final class WriteBack: Sendable {
             let isStopping = state.withLock { state in state.end.map { !timespec.now.isBefore($0) } }
             if let isLate = isStopping { return !isLate }
             let isPaused: Bool = urgency == .paused
-            // What comes during a pause is read last, and would meanwhile push as much else out of the page cache.
-            log.bypassCache(isPaused)
+            // What comes now is read last, and would meanwhile push as much else out of the page cache.
+            log.bypassCache(isPaused || isFarBehind)
             guard isPaused || database.isBehind else { return true }
             if isPaused { tuning.onPause?() }
             // The log grows meanwhile.

@@ -9,9 +9,13 @@ final class BurstTests: XCTestCase {
     func test_burst_pausesTheWriteBack_keepsItsLogOutOfTheCache_andIsWrittenBackOnceTheRoomIsSpent() throws {
         let folder = try TemporaryFolder()
         let isHeld = Atomic(true)
+        let isWaiting = Atomic(false)
         let pauses = Atomic(0)
         var tuning = DiskTuning.tiny { step in
-            while step == .writtenBack, isHeld.load(ordering: .acquiring) { usleep(200) }
+            guard step == .writtenBack else { return }
+            isWaiting.store(true, ordering: .releasing)
+            while isHeld.load(ordering: .acquiring) { usleep(200) }
+            isWaiting.store(false, ordering: .releasing)
         }
         tuning.behindBytesMax = 32 << 20
         // The burst never ends, however slowly the test runs.
@@ -49,7 +53,16 @@ final class BurstTests: XCTestCase {
         let livesInMemory = try isMostlyCached(folder.file("control"))
         XCTAssertEqual(try full.map(isMostlyCached), full.map { _ in livesInMemory })
 
+        isHeld.store(true, ordering: .releasing)
         while store.writeBack.urgency == .paused, written < 200 { write(1) }
+        waitUntil("the write-back has resumed") { isWaiting.load(ordering: .acquiring) }
+        let beforeTail = Set(segments(in: folder))
+        write(8)
+        let tail = segments(in: folder).filter { !beforeTail.contains($0) }.dropLast()
+        XCTAssertFalse(tail.isEmpty)
+        XCTAssertEqual(try tail.map(isMostlyCached), tail.map { _ in livesInMemory }, "it is still far behind")
+
+        isHeld.store(false, ordering: .releasing)
         waitUntil("all is in the database") { store.writeBack.behindBytes == 0 }
         XCTAssertNil(store.failure)
     }

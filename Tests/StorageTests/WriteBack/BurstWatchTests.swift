@@ -19,21 +19,25 @@ final class BurstWatchTests: XCTestCase {
     }
 
     func test_writeBackThatKeepsUp_neverPauses() {
-        XCTAssertFalse(pauses(afterMiB: 500, unreadMiB: 99))
+        XCTAssertFalse(pauses(afterMiB: 500, unreadMiB: 24))
     }
 
     func test_pause_lastsAsLongAsTheBurst() {
-        XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 100))
+        XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 25))
         XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 150))
         XCTAssertFalse(pauses(afterMiB: 10, unreadMiB: 160))
         XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 180))
     }
 
-    func test_lastingLoad_getsOnePauseUntilTheWriteBackHasCaughtUp() {
+    func test_lastingLoad_getsOnePause_untilItHasEndedAndTheWriteBackHasCaughtUp() {
         XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 699))
         XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 700))
         XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 400))
-        XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 99))
+        XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 0))
+        XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 100), "the load has not ended")
+        XCTAssertFalse(pauses(afterMiB: 1, unreadMiB: 100))
+        XCTAssertFalse(pauses(afterMiB: 50, unreadMiB: 100), "the write-back has not caught up")
+        XCTAssertFalse(pauses(afterMiB: 1, unreadMiB: 0))
         XCTAssertTrue(pauses(afterMiB: 50, unreadMiB: 100))
     }
 }

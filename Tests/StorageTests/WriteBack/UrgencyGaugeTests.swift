@@ -16,7 +16,7 @@ final class UrgencyGaugeTests: XCTestCase {
 
     func test_growingBacklog_pauses_resumes_andHurriesOneCheckpointBeforeTheLimit() {
         XCTAssertEqual(
-            [127, 128, 895, 896, 976, 977].map { urgency(unreadMiB: $0) },
+            [31, 32, 895, 896, 976, 977].map { urgency(unreadMiB: $0) },
             [.normal, .paused, .paused, .normal, .normal, .nearLimit])
     }
 
@@ -30,6 +30,12 @@ final class UrgencyGaugeTests: XCTestCase {
     func test_forbiddenPauses_neverHappen() {
         gauge.forbidPauses()
         XCTAssertEqual(urgency(unreadMiB: 200), .normal)
+    }
+
+    func test_halfOfTheLimit_isFarBehind_unlessPausesAreForbidden() {
+        XCTAssertEqual([511, 512].map { gauge.isFarBehind(unreadBytes: $0 << 20) }, [false, true])
+        gauge.forbidPauses()
+        XCTAssertFalse(gauge.isFarBehind(unreadBytes: 1 << 30))
     }
 
     func test_smallDisk_hasNoPauses() {
