@@ -8,10 +8,11 @@ import CTorcUV
 package struct LargePages {
     private static let pageBytes: UInt = 2 << 20
     private static let processBytesMin = 48 << 20
-    /// Between two looks at how large the process is.
-    private static let looksEvery = 20
+    /// The size is read again after this many page faults. A timer would be too late for a process that grows fast: all that it has
+    /// by then must be copied.
+    private static let faultsPerLook: Int = 256
 
-    private var looks = 0
+    private var faultsAtLook: Int = 0
     private var isLarge = false
     /// About where the heap begins.
     private let start = torc_heap_end()
@@ -21,10 +22,11 @@ package struct LargePages {
     /// To be called some twenty times a second.
     /// - Parameter others: addresses beside the heap that are to be moved, too.
     package mutating func look(_ loop: Loop, others: () -> [Range<UInt>] = { [] }) {
-        guard !isLarge else { return }
-        looks += 1
+        guard !isLarge, case let faults = Process.usage(of: .process).pageFaults, faults >= faultsAtLook + Self.faultsPerLook
+        else { return }
+        faultsAtLook = faults
         var bytes = 0
-        guard looks % Self.looksEvery == 0, uv_resident_set_memory(&bytes) == 0, bytes >= Self.processBytesMin else { return }
+        guard uv_resident_set_memory(&bytes) == 0, bytes >= Self.processBytesMin else { return }
         isLarge = true
         torc_allow_large_pages(1)
         let ranges = [start..<max(start, torc_heap_end())] + others()

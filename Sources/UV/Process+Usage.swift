@@ -12,6 +12,8 @@ extension Process {
         package var systemTime: Int64 = 0
         /// The most memory that it has had at a time; of the process alone.
         package var residentBytesMax = 0
+        /// Those that needed no read from a disk.
+        package var pageFaults: Int = 0
     }
 
     package static func usage(of whose: Whose) -> Usage {
@@ -19,7 +21,7 @@ extension Process {
         guard getrusage(whose.rawValue, &usage) == 0 else { return Usage() }
         return Usage(
             userTime: usage.ru_utime.microseconds, systemTime: usage.ru_stime.microseconds,
-            residentBytesMax: Int(usage.ru_maxrss) << 10)
+            residentBytesMax: Int(usage.ru_maxrss) << 10, pageFaults: Int(usage.ru_minflt))
     }
 
     /// Of the machine.
