@@ -26,6 +26,6 @@ final class DiskTuningTests: XCTestCase {
 
     func test_segmentGrowth_staysWithinAPartOfTheDisk() {
         let disks: [UInt64] = [64 << 20, 2 << 30, 4 << 30, 1 << 40]
-        XCTAssertEqual(disks.map { DiskTuning(diskBytes: $0).segmentGrowthMax }, [1, 1, 2, 4])
+        XCTAssertEqual(disks.map { DiskTuning(diskBytes: $0).segmentGrowthMax }, [1, 1, 2, 8])
     }
 }

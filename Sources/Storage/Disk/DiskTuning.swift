@@ -60,7 +60,7 @@ extension DiskTuning {
     init(diskBytes: UInt64) {
         func part(_ share: UInt64, of usual: Int) -> Int { min(usual, max(Int(clamping: diskBytes / share), 1 << 20)) }
         segmentBytes = part(128, of: segmentBytes)
-        segmentGrowthMax = part(128, of: 4 * segmentBytes) / segmentBytes
+        segmentGrowthMax = part(128, of: 8 * segmentBytes) / segmentBytes
         writeBackBytes = part(128, of: writeBackBytes)
         checkpointLogBytes = part(64, of: checkpointLogBytes)
         flushBytes = part(32, of: flushBytes)

@@ -68,7 +68,7 @@ final class Log: Sendable {
     /// A node that writes less than this does not need a spare.
     private static let growingBatchesMax: Int = 1_024
     /// Each segment repeats the entries that were pending at its start. It is made longer until they are only this fraction of it.
-    private static let repeatedFraction: Int = 8
+    private static let repeatedFraction: Int = 16
 
     let folder: String
     private let segmentBytes: Int

@@ -72,6 +72,7 @@ final class LogReplayTests: XCTestCase {
         }
         XCTAssertGreaterThan(try loggedShare(growth: 1), 1.5)
         XCTAssertLessThan(try loggedShare(growth: 4), 1.2)
+        XCTAssertLessThan(try loggedShare(growth: 8), 1.1)
     }
 
     func test_patches_logAFewBytes_andAStartReplaysThem() throws {
