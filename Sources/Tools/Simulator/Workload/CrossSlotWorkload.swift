@@ -86,13 +86,18 @@ final class CrossSlotWorkload: SideWorkload {
         clients.send(pause: pause, submit, hear: hear)
     }
 
-    /// The integers and strings of a reply, in their order. Nil if it has none, or has an error.
-    private static func values(of outcome: Outcome?) -> [Substring]? {
+    private static func lines(of outcome: Outcome?) -> [Substring] {
         var (reply, lines): (ProcedureReply?, [Substring]) = (outcome?.procedureReply, [])
         while let bytes = reply?.next(publish: { _ in }) {
             lines += String(decoding: bytes, as: UTF8.self).split(separator: "\r\n", omittingEmptySubsequences: false).dropLast()
         }
-        guard reply != nil, !lines.contains(where: { $0.first == "-" }) else { return nil }
+        return lines
+    }
+
+    /// The integers and strings of a reply, in their order. Nil if it has none, or has an error.
+    private static func values(of outcome: Outcome?) -> [Substring]? {
+        let lines: [Substring] = lines(of: outcome)
+        guard outcome?.procedureReply != nil, !lines.contains(where: { $0.first == "-" }) else { return nil }
         return lines.filter { $0.first != "*" && $0.first != "$" }.map { $0.first == ":" ? $0.dropFirst() : $0 }
     }
 
@@ -211,7 +216,9 @@ final class CrossSlotWorkload: SideWorkload {
         send(procedure, in: Self.slots[0], pause: .milliseconds(400)) { [unowned self] outcome in
             let found: [Substring]? = Self.values(of: outcome)
             if outcome?.procedureReply != nil, found?.count != Self.elements || Set(found ?? []).count != Self.elements {
-                fail("a reader saw \(found?.count ?? 0) elements in the lists, \(Set(found ?? []).count) of them distinct")
+                fail(
+                    found.map { "a reader saw \($0.count) elements in the lists, \(Set($0).count) of them distinct" }
+                        ?? "a reader of the lists got an error: \(Self.lines(of: outcome).filter { $0.first == "-" })")
             }
             countElements()
         }
