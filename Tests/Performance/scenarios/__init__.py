@@ -11,6 +11,7 @@ class Local:
     """A module of this package."""
     summary: str
     module: str
+    setup: str = ''  # jobs of scripts/setup
 
 
 @dataclass(frozen=True)
@@ -25,7 +26,7 @@ class Delegated:
 
 
 SCENARIOS: dict[str, Local | Delegated] = {
-    'archive': Local('the cost of an archive, and the time of a restore from it', 'archive'),
+    'archive': Local('the cost of an archive, and the time of a restore from it', 'archive', setup='clients'),
     'cache': Delegated('hit rates through a failover, and a cache beside a queue (14 minutes)', 'caches.measure', '-short'),
     'cold-keys': Local('a ring that holds more data than -memory', 'cold_keys'),
     'cross-slot': Delegated('transactions across slots, beside the same work in one slot (4 minutes)', 'queues.cross_slot', '-runs 1',
@@ -33,12 +34,12 @@ SCENARIOS: dict[str, Local | Delegated] = {
     'degraded': Delegated('a half-broken leader, beside Redis with Sentinel (12 minutes; needs root, loop devices, /dev/net/tun)',
                           'half_broken.measure', '-stores 3 delay', setup='clients test_degraded redis', prefix='unshare --net --mount'),
     'flush': Local('FLUSHDB and FLUSHALL', 'flush'),
-    'gateway': Local("a gateway's start, memory and throughput", 'gateway'),
+    'gateway': Local("a gateway's start, memory and throughput", 'gateway', setup='clients'),
     'growth': Delegated('five nodes beside three, and the busiest node of 3, 6 and 12 (8 minutes)', 'queues.growth', '-runs 1',
                         setup='clients', has_bin_flag=False),
     'handover': Local('how long clients wait when nodes fail, join and leave', 'handover'),
     'import': Local('torc import and export, beside a Redis replica', 'migration'),
-    'large': Local('large values, transactions and scripts, beside Redis', 'large'),
+    'large': Local('large values, transactions and scripts, beside Redis', 'large', setup='clients'),
     'large-collections': Local('collections of millions of elements', 'large_collections'),
     'large-slot': Local('writes to a slot of gigabytes, through a join and a failover', 'large_slot'),
     # Its own network namespace keeps everything that it starts away from this machine's network.

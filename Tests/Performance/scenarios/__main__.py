@@ -31,6 +31,7 @@ def run_local(name: str, scenario: Local, arguments: list[str]) -> None:
     for program in ('torc-node', 'torc'):
         if not os.access(os.path.join(options.bin, program), os.X_OK):
             parser.error(f'there is no {program} in {options.bin}: run scripts/build, or give -bin DIR')
+    if scenario.setup: processes.install(*scenario.setup.split())
     settings.binaries, settings.short = options.bin, options.short
     harness.handle_signals()
     try: module.run(options)

@@ -35,7 +35,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-mib", type=int, default=1_024, help="size of the restored data; 0 skips the restore")
     parser.add_argument("-value", type=positive, default=1_000, help="bytes of each restored value")
     parser.add_argument("-rounds", type=positive, default=3, help="runs of each load and restore")
-    parser.add_argument("-nodes", type=positive, default=3, help="size of the ring under load")
+    parser.add_argument("-nodes", type=positive, default=3, help="size of the ring")
     parser.add_argument("-spread", action="store_true", help="spreads the clients over all nodes")
     parser.add_argument("-no-loads", action="store_true", help="measures only the restore")
     parser.add_argument("-load", choices=[name for name, _, _ in LOADS], help="runs only this load")
@@ -150,12 +150,12 @@ def measure_restore(options: argparse.Namespace) -> None:
     archive.end(signal.SIGINT)
     source.close()
     runs: list[tuple[float, ...]] = [
-        (*redis_seconds(peer), disk_seconds(files), *restore(files, 3), *restore(files, 1)) for _ in range(options.rounds)
+        (*redis_seconds(peer), disk_seconds(files), *restore(files, options.nodes), *restore(files, 1)) for _ in range(options.rounds)
     ]
     redis, replicated, disk, *figures = map(statistics.median, zip(*runs, strict=True))
     print(f"{options.mib} MiB in values of {options.value} bytes: Redis loads them in {redis:.1f} s")
     print(f"its two replicas have them after {replicated:.1f} s; the disk writes three copies in {disk:.1f} s")
-    for label, (seconds, cpu, busiest) in ("three nodes", figures[:3]), ("a lone node", figures[3:]):
+    for label, (seconds, cpu, busiest) in (f"{options.nodes} nodes", figures[:3]), ("a lone node", figures[3:]):
         print(f"restore to {label}: {seconds:.1f} s, {seconds / max(redis, 0.001):.1f} times that; the nodes' CPU {cpu:.1f} s, the busiest's {busiest:.1f} s")
 
 
