@@ -12,6 +12,9 @@ package protocol SlotView: AnyObject {
     var isTurnLong: Bool { get }
     /// The procedure has used up its share of the turn and is given up. It is to be run again, in slices.
     func noteOverrun()
+    /// A command has found a collection malformed. Checks the records that were read unverified: if one is corrupt, the copy is
+    /// repaired and the procedure runs again.
+    func verifyReadEntries()
 
     /// The procedure is about to use another database, which the draft's shard has.
     /// - Returns: false if a long command holds it. The procedure must then be given up, and its request waits.

@@ -45,6 +45,9 @@ extension ProcedureRun {
         }
         if !context.hasRoom { try checkMaxmemory(for: info) }
         if info.mayWait { context.waiters = view?.waiters }
-        try handler(context)
+        do { try handler(context) } catch {
+            if error == RedisFault(.damaged) { view?.verifyReadEntries() }
+            throw error
+        }
     }
 }

@@ -40,6 +40,7 @@ package final class DictionaryView: SlotView {
     package func allowUnloggedReply() {}
     package var isTurnLong: Bool { false }
     package func noteOverrun() {}
+    package func verifyReadEntries() {}
     package var level = FeatureLevel.five
     package func obstacle(to wanted: FeatureLevel) -> String? { wanted > level ? "upgrade n3" : nil }
     package func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {

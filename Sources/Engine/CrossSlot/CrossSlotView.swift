@@ -207,6 +207,8 @@ package final class CrossSlotView: SlotView {
 
     package func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
     package func noteOverrun() { hasOverrun = true }
+    /// The leaders verified the records when they were fetched.
+    package func verifyReadEntries() {}
     package var isOfCopy: Bool { false }
     package var isTurnLong: Bool { false }
     package func allowUnloggedReply() {}

@@ -162,7 +162,8 @@ package final class Integrity: ReplicationPart {
 /// Invariant: a leader enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
 /// (`Store.isCorrupt`). It discards the computation and becomes corrupt; the request is held until the copy is repaired.
 ///
-/// Plain reads are not verified. Neither is the data of a shard with a single copy, which could not be repaired.
+/// A plain read is verified only if it finds a collection malformed, so that no client is told to delete what a repair would restore.
+/// The data of a shard with a single copy is never verified, because it could not be repaired.
 extension Integrity {
     /// Whether the table's entry under `name`, if any, may be used. A failure is only recorded here, because the caller may be in the
     /// middle of a walk or a script; `stopIfCorrupt` acts on it.

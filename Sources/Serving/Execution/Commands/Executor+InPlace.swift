@@ -70,7 +70,7 @@ extension Executor {
         view.verifiesEntries = false
         // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them.
         guard let result = cold.attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
-            result.reply.count <= Limits.largeValueBytes, !view.hasEnteredOthers
+            result.reply.count <= Limits.largeValueBytes, !view.hasEnteredOthers, !integrity.hasCorruptEntry(replica)
         else { return false }
         memory.noteLookups(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))

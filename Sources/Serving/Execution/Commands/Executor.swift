@@ -182,7 +182,9 @@ package final class Executor: ServingPart {
         guard failure == nil else { return .unavailable(responder.failureReason) }
         // A table that was just copied or repaired may be ahead of the log in parts, and show pages that never belonged together.
         let mayBeTorn: Bool = view.draft.latestVersion > replica.log.commit && view.draft.hasPages
-        guard let reply, reply.count <= Limits.procedureBytesMax, !mayBeTorn else { return .refused(.interrupted) }
+        guard let reply, reply.count <= Limits.procedureBytesMax, !mayBeTorn, !integrity.hasCorruptEntry(replica) else {
+            return .refused(.interrupted)
+        }
         return .answer(.reply(reply))
     }
 

@@ -63,6 +63,19 @@ final class ProcedureView: SlotView {
         return true
     }
 
+    func verifyReadEntries() { if beginVerifying() { draft.entries.forEach(verify) } }
+
+    /// - Returns: whether the records read so far still need their check. Later ones are checked as they are read.
+    func beginVerifying() -> Bool {
+        guard !verifiesEntries, replicator.integrity.verifiesData(of: replica), !replicator.has(.reportRepairableDamage) else {
+            return false
+        }
+        verifiesEntries = true
+        return true
+    }
+
+    func verify(_ entry: DraftEntry) { _ = replicator.integrity.verify(entry.name, in: entry.slot) }
+
     func allowUnloggedReply() { mayLeaveReplyUnlogged = true }
     func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
 

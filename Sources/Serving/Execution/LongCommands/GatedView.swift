@@ -44,6 +44,12 @@ final class GatedView: SlotView {
     func use(of entry: DraftEntry) -> KeyUse { gate.pass { view.use(of: entry) } ?? KeyUse(idleMilliseconds: 0, frequency: 0) }
     func undo(to mark: Draft.Mark) { draft.undo(to: mark) }
 
+    /// One record in each pass, so that a large collection does not hold up the loop.
+    func verifyReadEntries() {
+        guard gate.pass(view.beginVerifying) == true else { return }
+        for entry in draft.entries { gate.pass { view.verify(entry) } }
+    }
+
     /// Always false, so that every command that adds data calls `shortage`.
     var hasRoom: Bool { false }
 

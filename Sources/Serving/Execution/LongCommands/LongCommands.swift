@@ -164,7 +164,7 @@ package final class LongCommands: ServingPart {
         // This node may be gone before the thread ends, but not while the gate is open.
         let node: Unmanaged<LongCommands> = Unmanaged.passUnretained(self)
         let run: SlicedRun<LongResult>? = SlicedRun(behind: gate) {
-            if let joined { return LongResult(joined: joined.outcome(in: slot.draft)) }
+            if let joined { return LongResult(joined: joined.outcome(in: slot)) }
             let reply: [UInt8]
             do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
             guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }

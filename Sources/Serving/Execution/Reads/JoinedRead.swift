@@ -32,11 +32,13 @@ struct JoinedRead: Sendable {
         Procedure([], in: keys.first.flatMap { Database(of: $0, in: slot) } ?? .zero, .two, isWrite: false)
     }
 
-    func outcome(in draft: Draft) -> Outcome {
+    func outcome(in view: some SlotView) -> Outcome {
+        let draft: Draft = view.draft
         let found: [DraftEntry] = keys.map { draft.entry($0, in: slot) }
         guard found.reduce(0, { $0 + 64 + $1.stringCount }) <= Limits.replyBytesMax else { return .refused(.batchTooLarge) }
         let entries: [Entry?]
         do { entries = try found.map { entry throws(OperationFault) in try draft.joinedCopy(of: entry) } } catch {
+            if error == .damaged { view.verifyReadEntries() }
             return .refused(error)
         }
         return switch operation {

@@ -37,12 +37,12 @@ package final class ReadPath: ServingPart {
     /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
     private func join(_ read: JoinedRead, onCopy replica: Replica, in slot: Slot) -> Outcome {
         guard !read.isLong, !executor.isTurnLong() else { return .refused(.interrupted) }
-        let draft: Draft = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true).draft
-        defer { draft.end() }
-        let outcome: Outcome = read.outcome(in: draft)
+        let view: ProcedureView = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true)
+        defer { view.draft.end() }
+        let outcome: Outcome = read.outcome(in: view)
         guard failure == nil else { return .unavailable(responder.failureReason) }
         // A table that was just copied or repaired may be ahead of the log in parts.
-        return draft.latestVersion > replica.log.commit || outcome == .refused(.damaged) ? .refused(.interrupted) : outcome
+        return view.draft.latestVersion > replica.log.commit || outcome == .refused(.damaged) ? .refused(.interrupted) : outcome
     }
 
     /// Joins paged strings as they are after all writes in the log.
@@ -50,7 +50,7 @@ package final class ReadPath: ServingPart {
         let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
         defer { view.draft.end() }
         view.verifiesEntries = false
-        let outcome: Outcome = read.outcome(in: view.draft)
+        let outcome: Outcome = read.outcome(in: view)
         return failure == nil ? outcome : .unavailable(responder.failureReason)
     }
 
@@ -204,6 +204,7 @@ package final class ReadPath: ServingPart {
             return join(joined, in: request.slot, of: replica)
         }
         guard let outcome = attempt, !executor.isAwaiting else { return }
+        if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
         if let joined, joined.isLong { return longCommands.begin(request, joining: joined, from: origin, replica) }
         if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
         // A joined value has memory of its own, and only waiting reads count towards a limit.

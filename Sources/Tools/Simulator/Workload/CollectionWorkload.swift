@@ -103,7 +103,7 @@ final class CollectionWorkload: SideWorkload {
             // The number of values, their one length, the one value.
             if let reply, reply != ["*0"], reply.first?.hasPrefix("-WRONGTYPE") != true,
                 reply.count != 1 + 2 * Self.fields || Set(reply).count != 3, isJudged,
-                !clients.mayHaveReadRot(in: [key], of: database, slot, since: begin)
+                !clients.rotExcuses(reply, to: [key], of: database, slot, since: begin)
             {
                 world.fail(.moment, "a hash was shown as \(Set(reply).sorted())")
             }

@@ -213,9 +213,14 @@ final class CrossSlotWorkload: SideWorkload {
 
     private func countElements() {
         let procedure: Procedure = Self.procedure(Self.lists.map { ["lrange", $0, "0", "-1"] }, isWrite: false)
+        let began: Instant = world.now
         send(procedure, in: Self.slots[0], pause: .milliseconds(400)) { [unowned self] outcome in
             let found: [Substring]? = Self.values(of: outcome)
-            if outcome?.procedureReply != nil, found?.count != Self.elements || Set(found ?? []).count != Self.elements {
+            if outcome?.procedureReply != nil, found?.count != Self.elements || Set(found ?? []).count != Self.elements,
+                !Self.slots.contains(where: {
+                    clients.rotExcuses(Self.lines(of: outcome), to: Self.lists, of: .zero, $0, since: began)
+                })
+            {
                 fail(
                     found.map { "a reader saw \($0.count) elements in the lists, \(Set($0).count) of them distinct" }
                         ?? "a reader of the lists got an error: \(Self.lines(of: outcome).filter { $0.first == "-" })")

@@ -92,7 +92,7 @@ final class LongWorkload: SideWorkload {
         clients.ask(commands, in: Self.database, slot, isWrite: false, at: level, pause: .milliseconds(60)) { [unowned self] in
             if let values = $0?.filter({ $0.first != "*" && $0.first != "$" }), !values.isEmpty,
                 values.count != Self.fields + (level == .quorum ? Self.keys.count : 0) || Set(values).count != 1,
-                !clients.mayHaveReadRot(in: Self.keys + ["hash"], of: Self.database, slot, since: begin)
+                !clients.rotExcuses($0 ?? [], to: Self.keys + ["hash"], of: Self.database, slot, since: begin)
             {
                 fail("a reader saw \(values.count) values: \(Set(values).sorted())")
             }

@@ -120,7 +120,7 @@ final class RelocationWorkload: SideWorkload {
         clients.ask(commands, in: database, slot, isWrite: false, pause: .milliseconds(200)) { [unowned self] in
             if let values = $0?.filter({ $0.utf8.first.map { !"*$-".utf8.contains($0) } ?? true }),
                 values.count != 2 + Self.fields || Set(values.flatMap(\.utf8)).count != 1,
-                !clients.mayHaveReadRot(in: ["colour", "only2", "only3", "hash"], of: database, slot, since: begin)
+                !clients.rotExcuses($0 ?? [], to: ["colour", "only2", "only3", "hash"], of: database, slot, since: begin)
             {
                 fail("database \(database.number) has \(values.count) values: \(Set(values).sorted())")
             }

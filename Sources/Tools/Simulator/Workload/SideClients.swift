@@ -99,8 +99,10 @@ final class SideClients {
     }
 
     /// Whether a rot excuses the wrong reply to a plain read of these keys, which is then counted as a skipped check. Pages change their
-    /// keys by renames and swaps, so any page of the slot may be theirs.
-    func mayHaveReadRot(in keys: [String], of database: Database, _ slot: Slot, since begin: Instant) -> Bool {
+    /// keys by renames and swaps, so any page of the slot may be theirs. A report of damage is never excused: the node should have
+    /// repaired its copy.
+    func rotExcuses(_ reply: [Substring], to keys: [String], of database: Database, _ slot: Slot, since begin: Instant) -> Bool {
+        guard !reply.contains(where: { $0.hasSuffix(OperationFault.damaged.message) }) else { return false }
         let names = keys.map { database.name(of: Array($0.utf8)) }
         let rots = world.checks.rot.overlapping(in: slot, since: begin)
         guard rots.contains(where: { names.contains($0.key) || Space(of: $0.key, in: slot) == .pages }) else { return false }
