@@ -21,6 +21,7 @@ extension ShardService: ReplicationDelegate {
     }
 
     package func onSuspend(of replica: Replica) {
+        longCommands.onSuspend(of: replica)
         readPath.readmitReads(of: replica)
         admission.resume(replica)
     }

@@ -258,6 +258,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case expireCorruptEntries = "expire-corrupt-entries"
     case relocateCorruptEntries = "relocate-corrupt-entries"
     case abortCorruptLocks = "abort-corrupt-locks"
+    case resumeLongCommandsAfterRepair = "resume-long-commands-after-repair"
     case reportRepairableDamage = "report-repairable-damage"
 
     // Publish and subscribe

@@ -44,6 +44,8 @@ final class LongCommand {
     /// The keyspace events that no log entry carries yet.
     var events: ArraySlice<NameEvent> = []
     var dueAt: Instant
+    /// True if the copy was stopped while this command was under way. Its result may rest on a corrupt record, even after the repair.
+    var wasSuspended: Bool = false
     /// True if a planned reconfiguration waits for this command.
     var delaysTransfer: Bool = false
     /// A write that all members must have capacity for until the decision; nil if the command only removes data.

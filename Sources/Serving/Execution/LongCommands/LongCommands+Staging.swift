@@ -44,6 +44,7 @@ extension LongCommands {
         let entry: LogEntry = LogEntry(
             draft, request: command.request.request, key: command.request.key, answer: BriefAnswer(answer.remembered))
         draft.end()
+        guard failure == nil, !integrity.stopIfCorrupt(replica) else { return requeue(command, replica) }
         replicator.propose(entry, in: replica, leadership)
         self.answer(command, with: answer, replica, leadership)
     }
@@ -130,7 +131,7 @@ extension LongCommands {
         draft.events = lockTable.longCommand(at: slot)?.takeEvents(countMax: lock.after == nil ? .max : 2 * effects.count)
         // The command has named its garbage already. A piece may show a renamed collection without its head, or with two.
         writeSets.finish(of: replica, findsGarbage: false)
-        replicator.propose(draft.change, in: slot)
+        if !integrity.stopIfCorrupt(replica) { replicator.propose(draft.change, in: slot) }
     }
 
     /// A flush gets its marker from the write that applies it.

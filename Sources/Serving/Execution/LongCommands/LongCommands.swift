@@ -90,11 +90,16 @@ package final class LongCommands: ServingPart {
 
     func commands(in replica: Replica) -> [LongCommand] { commands.filter { replica.holds($0.request.slot) } }
 
+    /// A repair may begin and end between two steps of a command.
+    func onSuspend(of replica: Replica) {
+        guard !has(.resumeLongCommandsAfterRepair) else { return }
+        for command in commands(in: replica) { command.wasSuspended = true }
+    }
+
     private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
         integrity.stopIfCorrupt(replica)
-        guard failure == nil, command.isDecided || replica.isTrusted && !replica.isSealed && !replica.isDisputed else {
-            return requeue(command, replica)
-        }
+        let mayContinue: Bool = replica.isTrusted && !replica.isSealed && !replica.isDisputed && !command.wasSuspended
+        guard failure == nil, command.isDecided || mayContinue else { return requeue(command, replica) }
         if command.awaited != nil {
             requeue(command, replica)
             return admission.resumeBlocked()
