@@ -69,7 +69,7 @@ extension HTTPConversation {
             guard clients.ring?.isReady == true else { return HTTPResponse(HTTPFault(.unavailable("this node is not ready"))) }
             return HTTPResponse(HTTPFault(.conflict, StandbyJob.needsWideShards))
         }
-        var writer: ByteWriter = ByteWriter()
+        var writer: ByteWriter = ByteWriter(reserving: reply.answers.reduce(1_024) { $0 + $1.size })
         writer.write(reply)
         return HTTPResponse(.ok, .bytes, writer.bytes)
     }

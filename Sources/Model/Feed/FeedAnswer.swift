@@ -18,6 +18,9 @@ package enum FeedAnswer: Equatable, Sendable {
     case lost
     /// The node has no copy of the shard, or is behind the position.
     case unknown
+
+    /// About the bytes of its entries.
+    package var size: Int { if case .entries(let entries) = self { entries.reduce(0) { $0 + $1.size } } else { 0 } }
 }
 
 extension FeedAnswer: WireFormat {

@@ -260,11 +260,9 @@ extension BackupCuts {
     private func keep(changedBy entry: LogEntry, _ replica: Replica, in snapshotOfSlot: (Slot) -> SlotSnapshot?) -> Bool {
         var isValid: Bool = !replica.isCorrupt
         entry.forEachKey(of: replica.shard) { key, slot in
-            guard SlotPiece.carries(key, in: slot), let snapshot = snapshotOfSlot(slot), case let name = Array(key) else {
-                return
-            }
+            guard SlotPiece.carries(key, in: slot), let snapshot = snapshotOfSlot(slot) else { return }
             let bytesBefore: Int = snapshot.bytes
-            snapshot.keep(name) {
+            snapshot.keep(key) { name in
                 let original: Entry? = keyspace.tableEntry(name, in: slot)
                 if original?.version ?? .zero > snapshot.version || store.isCorrupt(key, in: slot) { isValid = false }
                 return original

@@ -31,10 +31,11 @@ final class SlotSnapshot {
     init(at version: Version, flush: FlushMarker?) { (self.version, self.flush, through) = (version, flush, version) }
 
     /// Must be called before the table's entry changes.
-    func keep(_ name: [UInt8], original read: () -> Entry?) {
-        let position: Position = position(of: name)
-        guard self[position]?.name != name else { return }
-        let original: Original = Original(name: name, entry: read())
+    func keep(_ key: UnsafeRawBufferPointer, original read: (_ name: [UInt8]) -> Entry?) {
+        let position: Position = position(of: key)
+        if let known = self[position]?.name, order(of: known, key) == 0 { return }
+        let name: [UInt8] = Array(key)
+        let original: Original = Original(name: name, entry: read(name))
         bytes += Self.overheadBytes + name.count + (original.entry?.value.count ?? 0)
         leaves[position.leaf].insert(original, at: position.index)
         guard leaves[position.leaf].count > Self.leafCountMax else { return }
@@ -79,10 +80,16 @@ final class SlotSnapshot {
     // MARK: The sorted list
 
     /// The position of the first original at or after `name`, or the end of the last leaf.
-    private func position(of name: [UInt8]) -> Position {
-        let leaf: Int = Self.firstIndex(below: leaves.count - 1) { leaves[$0].last?.name.lexicographicallyPrecedes(name) != true }
-        let index: Int = Self.firstIndex(below: leaves[leaf].count) { !leaves[leaf][$0].name.lexicographicallyPrecedes(name) }
-        return Position(leaf: leaf, index: index)
+    private func position(of name: UnsafeRawBufferPointer) -> Position {
+        let leaf: Int = Self.firstIndex(below: leaves.count - 1) { order(of: leaves[$0][leaves[$0].count - 1].name, name) >= 0 }
+        let originals: [Original] = leaves[leaf]
+        return Position(leaf: leaf, index: Self.firstIndex(below: originals.count) { order(of: originals[$0].name, name) >= 0 })
+    }
+
+    private func position(of name: [UInt8]) -> Position { name.withUnsafeBytes { position(of: $0) } }
+
+    private func order(of name: [UInt8], _ other: UnsafeRawBufferPointer) -> Int {
+        name.withUnsafeBytes { $0.compared(to: other) }
     }
 
     private subscript(position: Position) -> Original? {

@@ -42,7 +42,7 @@ package final class FeedSource: ServingPart {
             // Any answer may exceed its share by one entry.
             let share: Int = max(bytesLeft / (positions.count - index), 1)
             let answer: FeedAnswer = bytesLeft > 0 ? answer(position, bytesMax: share) : .entries([])
-            if case .entries(let entries) = answer { bytesLeft -= entries.reduce(0) { $0 + $1.size } }
+            bytesLeft -= answer.size
             reply.answers.append(answer)
         }
         guard positions.isEmpty else { return reply }

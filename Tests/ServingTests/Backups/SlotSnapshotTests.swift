@@ -27,7 +27,7 @@ final class SlotSnapshotTests: XCTestCase {
             var (found, isLast) = ([KeyedEntry](), false)
             while !isLast {
                 for name in names.shuffled(using: &random).prefix(names.count / 4 + 1) {
-                    snapshot.keep(name) { table[name] }
+                    name.withUnsafeBytes { snapshot.keep($0) { table[$0] } }
                     table[name] = seed % 4 == 0 ? nil : entry()
                 }
                 let count = Int.random(in: 1...names.count / 3, using: &random)
