@@ -20,6 +20,9 @@ from .harness import ReferenceRing, positive, processor_seconds, torc, wait_for
 
 SHORT = {"mib": 1, "rounds": 1, "divisor": 100}
 CONNECTIONS: int = 50
+# A virtual machine returns free pages to its host after two seconds, and they cost more afterwards. An archive takes as long to start,
+# so a run without one must wait too.
+SETTLE_SECONDS: float = 3
 CPU: str = "nodes' µs per write"
 # A name, the number of requests, and further arguments of redis-benchmark. The pipelined SETs last for several checkpoints.
 LOADS: list[tuple[str, int, list[str]]] = [
@@ -73,7 +76,9 @@ def start_load(nodes: list[Server], count: int, arguments: list[str]) -> list[Se
 def measure_load(options: argparse.Namespace, count: int, arguments: list[str], archives: bool) -> dict[str, float]:
     """Each run gets a new ring, since a ring goes on keeping changes after its follower has gone."""
     ring: Ring = ReferenceRing(options.nodes)
+    ready_at: float = time.monotonic() + SETTLE_SECONDS
     archive, files = start_archive(ring) if archives else (None, None)
+    time.sleep(max(ready_at - time.monotonic(), 0))
     (before, began), lags = (processor_seconds(ring.nodes), time.monotonic()), [0.0]
     loads: list[Server] = start_load(ring.nodes if options.spread else ring.nodes[:1], count, arguments)
     while any(load.is_alive() for load in loads):
@@ -91,6 +96,13 @@ def measure_load(options: argparse.Namespace, count: int, arguments: list[str], 
             raise Failed("the archive has a gap")
     ring.close()
     return row
+
+
+def measure_round(options: argparse.Namespace, count: int, arguments: list[str], number: int) -> list[dict[str, float]]:
+    """Without and with an archive. The two take turns at going first."""
+    order: tuple[bool, bool] = (True, False) if number % 2 else (False, True)
+    rows: dict[bool, dict[str, float]] = {archives: measure_load(options, count, arguments, archives) for archives in order}
+    return [rows[False], rows[True]]
 
 
 def fill(server: Server, mib: int, size: int) -> None:
@@ -170,9 +182,7 @@ def run(options: argparse.Namespace) -> None:
         if options.load not in (None, name):
             continue
         count: int = usual // options.divisor
-        runs: list[list[dict[str, float]]] = [
-            [measure_load(options, count, arguments, archives) for archives in (False, True)] for _ in range(options.rounds)
-        ]
+        runs: list[list[dict[str, float]]] = [measure_round(options, count, arguments, number) for number in range(options.rounds)]
         for index, label in enumerate(("alone", "with an archive")):
             figures: list[str] = [f"{key} {statistics.median(pair[index][key] for pair in runs):.1f}" for key in runs[0][index]]
             print(f"{name}, {label}: {', '.join(figures)}", flush=True)
