@@ -255,7 +255,11 @@ class Restores(Base):
         self.assertIn("another ring", torc(self.make_ring(1), "archive", self.archive, code=2))
         client.set("unseen", 1)
         cache.set("more than the logs keep", random.Random(1).randbytes(5 << 20))
-        cache.set("last", 1)
+        # A node that has not yet trimmed those writes from its log would still serve them. All nodes have them after the first of
+        # these, hear that with the second, and have stored the trim with the third.
+        for _ in range(3):
+            cache.set("last", 1)
+            self.assertEqual(cache.wait(2, 30_000), 2)
         missed = time.time() + 0.5
         for node in self.ring.nodes:
             node.end()
