@@ -12,8 +12,8 @@ package protocol SlotView: AnyObject {
     var isTurnLong: Bool { get }
     /// The procedure has used up its share of the turn and is given up. It is to be run again, in slices.
     func noteOverrun()
-    /// A command has found a collection malformed. Checks the records that were read unverified: if one is corrupt, the copy is
-    /// repaired and the procedure runs again.
+    /// Call this when a command finds a malformed collection. It verifies the checksums of the records read so far. If one fails,
+    /// the copy is repaired and the procedure runs again.
     func verifyReadEntries()
 
     /// The procedure is about to use another database, which the draft's shard has.

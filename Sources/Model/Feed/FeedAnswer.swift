@@ -19,7 +19,7 @@ package enum FeedAnswer: Equatable, Sendable {
     /// The node has no copy of the shard, or is behind the position.
     case unknown
 
-    /// About the bytes of its entries.
+    /// The approximate size of its entries, in bytes.
     package var size: Int { if case .entries(let entries) = self { entries.reduce(0) { $0 + $1.size } } else { 0 } }
 }
 

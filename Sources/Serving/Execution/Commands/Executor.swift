@@ -52,7 +52,7 @@ package final class Executor: ServingPart {
     }
 
     /// Leaves its effects in the draft; they count only where the answer is `written`.
-    /// - Parameter isPlainRead: nothing but a client's reply depends on it, so entries are not verified.
+    /// - Parameter isPlainRead: nothing but a client's reply depends on it, so entries are verified only on demand.
     func run(
         _ procedure: Procedure, as request: RequestID?, in slot: Slot, _ version: Version, _ replica: Replica,
         on snapshot: Snapshots.Snapshot? = nil, isPlainRead: Bool = false

@@ -65,7 +65,8 @@ final class ProcedureView: SlotView {
 
     func verifyReadEntries() { if beginVerifying() { draft.entries.forEach(verify) } }
 
-    /// - Returns: whether the records read so far still need their check. Later ones are checked as they are read.
+    /// Turns on checksum verification for all later reads.
+    /// - Returns: true if the caller must still verify the records read so far.
     func beginVerifying() -> Bool {
         guard !verifiesEntries, replicator.integrity.verifiesData(of: replica), !replicator.has(.reportRepairableDamage) else {
             return false
