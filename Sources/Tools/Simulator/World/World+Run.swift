@@ -92,18 +92,21 @@ extension World {
             // Who was still about to leave or to stop when everything was mended comes back now.
             for node in nodes where (node.hasJoined || node.isGateway) && !node.isUp { node.start() }
             for node in nodes { node.refreshSeeds() }
-            return workload.isIdle && checks.unsettled(in: self) == nil
+            return workload.isIdle && degradedNode == nil && checks.unsettled(in: self) == nil
         }
         guard !isSettled else { return checkItStays() }
         guard failure == nil else { return }
         let reasons = checks.reasons(in: self)
-        let what = checks.unsettled(in: self) ?? "a client still waits"
+        let what = checks.unsettled(in: self) ?? degradedNode.map { "\($0) is still degraded" } ?? "a client still waits"
         if reasons.isEmpty {
             fail(.stuck, what)
         } else {
             fail(.settling, "\(what); \(reasons.prefix(6).joined(separator: "; "))")
         }
     }
+
+    /// A degraded leader hands over its shards once most nodes have recovered, so the ring is not at rest yet.
+    private var degradedNode: SimulatedNode? { nodes.first { $0.process?.degradation != nil } }
 
     /// What has come to rest does not stir by itself.
     private func checkItStays() {
