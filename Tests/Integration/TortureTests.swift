@@ -17,6 +17,8 @@ final class TortureTests: IntegrationTestCase {
         let process = try torture(
             ["-time", "10s", "-nodes", "3", "-clients", "24", "-faults", "kill"],
             environment: ["TORC_DEFECT": "apply-twice"])
+        let counts = try XCTUnwrap(process.output.firstMatch(of: /(\d+) sent again \((\d+) since/), process.output)
+        XCTAssertGreaterThanOrEqual(Int(counts.1) ?? 0, Int(counts.2) ?? .max, "a client hung up and did not resend")
         XCTAssertEqual(process.exitCode, 1, process.output)
         // Of a counter mostly; of whichever key was done twice first.
         XCTAssertTrue(process.output.contains("VIOLATION of \""), process.output)

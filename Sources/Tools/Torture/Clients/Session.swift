@@ -15,6 +15,8 @@ final class Session {
     /// Nil: it speaks JSON.
     private var talk: (any RedisTalk)?
     private var isAsking = false
+    /// True if the client discards the answer to its latest request, so that it resends even to a ring that answers at once.
+    private var losesAnswer: Bool = false
     /// Refusals of the present node, one after the other.
     private var refusals = 0
     private var timer: Timer?
@@ -60,7 +62,9 @@ final class Session {
         isAsking = true
         if pending.operation == nil { self.pending = workload.begin(pending, client: number, at: line.node) }
         line.send(talk?.begin(pending.call, key: pending.key) ?? pending.bytes)
-        timer?.start(after: workload.hangsUp(on: pending) ?? Session.patience)
+        let hangUpDelay: Duration? = workload.hangsUp(on: pending)
+        losesAnswer = hangUpDelay != nil
+        timer?.start(after: hangUpDelay ?? Session.patience)
     }
 
     private func hear(_ event: Line.Event) {
@@ -71,6 +75,7 @@ final class Session {
         case .lost(let reason):
             line = nil
             lose(reason)
+        case .answer where losesAnswer: hangUp()
         case .answer(let answer): if let pending { take(Wire.meaning(of: answer, to: pending.call)) }
         case .reply(let reply): take(reply)
         }
@@ -124,13 +129,11 @@ final class Session {
 
     private func wait(_ span: Duration) { timer?.start(after: span) }
 
-    private func onTimer() {
-        if isAsking {
-            isAsking = false
-            leaveNode()
-            lose("no answer in time")
-        } else {
-            goOn()
-        }
+    private func hangUp() {
+        isAsking = false
+        leaveNode()
+        lose("no answer in time")
     }
+
+    private func onTimer() { isAsking ? hangUp() : goOn() }
 }
