@@ -42,6 +42,13 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 140_567_405_376))).run())
     }
 
+    /// After a pause, one turn of the leader brings a member's shortage, a write, and the shortage of the other member.
+    func test_fullMemberThatIsSparedForPartOfATurn_mayBeGivenData() {
+        var request = PlanRequest(seed: 337)
+        request.faults = [.degrade, .slow, .pause]
+        XCTAssertNil(World(PlanMaker.plan(request)).run())
+    }
+
     /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60

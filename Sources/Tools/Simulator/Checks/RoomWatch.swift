@@ -3,7 +3,7 @@ import TorcReplication
 
 /// Whether primaries give more data to members of which they know that they have no room for it, and that are not degraded.
 struct RoomWatch {
-    /// By the number of the one who knows: who had no room when its latest turn ended.
+    /// By node number: the full nodes that it has needed ever since its latest turn ended.
     private var known: [Int: Set<NodeID>] = [:]
 
     /// - Parameter entry: appended in this turn to the log of `replica`.
@@ -21,10 +21,11 @@ struct RoomWatch {
         return full.map { "\(node) gave \(entry.version) of slot \(replica.shard) to \($0.node), which has no room" }
     }
 
-    /// A node that hears of room may use it, even if the same turn brings news of the next shortage.
-    /// With health checks, room at one node may also let the ring spare the others.
-    mutating func noteRoom(of other: NodeID, at node: SimulatedNode) {
-        if node.world.settings.watchesHealth { known[node.number] = nil } else { known[node.number]?.remove(other) }
+    /// Call this after each input. A leader may append while a member has room or can be spared, even if a later input of the
+    /// same turn ends that.
+    mutating func afterInput(at node: SimulatedNode) {
+        guard known[node.number]?.isEmpty == false else { return }
+        known[node.number]?.formIntersection(Self.neededFullNodes(at: node))
     }
 
     mutating func endTurn(of node: SimulatedNode) {

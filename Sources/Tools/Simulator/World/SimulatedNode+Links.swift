@@ -138,7 +138,6 @@ extension SimulatedNode {
             writer.write(message)
             if !reader.isAtEnd || writer.bytes != bytes { world.fail(.wire, "\(message) changed on the wire") }
             world.trace(message, from: from, to: self)
-            if case .shortage(nil) = message { world.checks.room.noteRoom(of: from, at: self) }
             process?.onMessage(message, from: from)
         } catch {
             world.fail(.wire, "what \(from) sent to \(self) does not decode: \(error)")

@@ -236,7 +236,10 @@ package final class SimulatedNode {
         disk.advance(to: world.now)
         node.onTime(clock.monotonic(world.now), clock.wall(world.now))
         node.onDurable()
-        for input in inputs where isUp { input(node) }
+        for input in inputs where isUp {
+            input(node)
+            world.checks.room.afterInput(at: self)
+        }
         if isUp { node.endTurn() }
         isTurning = false
         world.checks.afterTurn(of: self)
