@@ -153,6 +153,9 @@ final class Evictor: ServingPart {
         guard ticks.isMultiple(of: ticksPerReport) else { return }
         let isRound: Bool = ticks.isMultiple(of: ticksPerRound)
         if isRound { beginRound(lasting: .milliseconds(50 * ticksPerRound)) } else { review() }
+        // Half a round later, leaders whose rounds begin together have each other's new idle times.
+        if ticks % ticksPerRound == ticksPerRound / 2 { for index in pools.indices { pools[index].updateShare() } }
+        defer { for index in pools.indices { pools[index].noteReported() } }
         guard !report.isEmpty, isRound || report != lastReport else { return }
         // Other leaders refuse writes because of bytes that are reported as not evictable.
         if !isRound { findExpiringKeysOfZero() }
@@ -179,7 +182,6 @@ final class Evictor: ServingPart {
             // In the first round the others' reports may still be missing.
             let isFarBelow: Bool = ticks > 0 && pools[index].bytes < pools[index].limit / 2
             pools[index].own.idleMilliseconds = isFarBelow ? 0 : longestIdleTime(inPool: index)
-            pools[index].beginRound()
         }
     }
 

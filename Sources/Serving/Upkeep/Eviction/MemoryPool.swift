@@ -4,11 +4,14 @@ import TorcWire
 
 /// The databases under one `maxmemory`, as one leader sees them: a database with a bound of its own, or all that share the ring's.
 ///
-/// Leaders report their usage to each other. Between two rounds each one evicts for its own growth. At a round it works out its share:
-/// the leaders with the coldest keys give up the excess, in proportion to what they can evict, and the others may grow a little. So
-/// memory moves to where the keys are in use, as it does within one Redis.
+/// Leaders report their usage to each other. Each one works out its share once a round, and evicts for its own growth in between.
+/// Free memory is divided equally. The leaders with the coldest keys give up an excess, in proportion to what they can evict, and the
+/// others may grow a little. So memory moves to where the keys are in use, as it does within one Redis.
 ///
-/// Invariant: a leader evicts only while the pool is over its limit, by its own usage and the latest reports of the others.
+/// Invariants:
+/// - A leader evicts only while the pool is over its limit, by its own usage and the latest reports of the others.
+/// - A leader never evicts below its share, and shares that come from the same reports add up to at least the limit. So leaders whose
+///   reports cross do not each evict the whole excess.
 struct MemoryPool {
     /// A leader that gives nothing up may grow by this fraction of the limit in a round.
     private static let growthDivisor: UInt64 = 16
@@ -19,10 +22,12 @@ struct MemoryPool {
     /// Whether several nodes may lead parts of it.
     let isSpread: Bool
     var own: PoolUsage
+    /// `own` as the other leaders know it.
+    private var reported: PoolUsage
     private var reports: [NodeID: (usage: PoolUsage, heardAt: Instant)] = [:]
     /// The sums of `reports`.
     private var others: PoolUsage
-    /// The bytes that this node may keep whatever the others report. Unlimited before the first round of a spread pool.
+    /// The bytes that this node may keep whatever the others report. In a spread pool it starts as the whole limit.
     private var share: UInt64
     private var lacksVictimsSince: Instant?
     /// True once this node has lacked victims for `starvedAfter`.
@@ -33,8 +38,8 @@ struct MemoryPool {
         self.limit = limit
         self.isSpread = isSpread
         own = PoolUsage(database: database)
-        others = own
-        share = isSpread ? .max : 0
+        (reported, others) = (own, own)
+        share = isSpread ? limit : 0
     }
 
     var database: UInt8? { own.database }
@@ -68,6 +73,9 @@ struct MemoryPool {
 
     mutating func endLackOfVictims() { (lacksVictimsSince, isExhausted) = (nil, false) }
 
+    /// The other leaders have been sent `report`, or already have the same figures.
+    mutating func noteReported() { reported = own }
+
     mutating func onReport(_ usage: PoolUsage, from node: NodeID, at now: Instant) {
         if let old = reports.updateValue((usage, now), forKey: node) { subtract(old.usage) }
         others.bytes += usage.bytes
@@ -87,9 +95,12 @@ struct MemoryPool {
         others.evictableBytes -= usage.evictableBytes
     }
 
-    mutating func beginRound() {
+    mutating func updateShare() {
         guard isSpread else { return }
-        let excess: UInt64 = bytes.less(limit)
+        // Another leader works with this node's last report or with its next one. The larger of the two errs towards larger shares.
+        let own: PoolUsage = reported.bytes > own.bytes ? reported : own
+        let excess: UInt64 = (own.bytes + others.bytes).less(limit)
+        let growth: UInt64 = limit.less(own.bytes + others.bytes) / UInt64(reports.count + 1)
         let leaders: [PoolUsage] = (reports.values.map(\.usage) + [own]).filter { $0.evictableBytes > 0 }
         // Leaders within a factor of two of the coldest give up memory, and then as many more as the excess needs.
         var (idleMin, givable): (UInt64, UInt64) = ((leaders.map(\.idleMilliseconds).max() ?? 0) / 2, 0)
@@ -97,8 +108,8 @@ struct MemoryPool {
             guard leader.idleMilliseconds >= idleMin || givable < excess else { break }
             (idleMin, givable) = (min(idleMin, leader.idleMilliseconds), givable + leader.evictableBytes)
         }
-        guard own.idleMilliseconds >= idleMin else { return share = own.bytes + limit / Self.growthDivisor }
+        guard own.idleMilliseconds >= idleMin else { return share = own.bytes + max(growth, limit / Self.growthDivisor) }
         let part: Double = Double(own.evictableBytes) / Double(max(givable, 1))
-        share = own.bytes.less(UInt64((Double(excess) * part).rounded(.up)))
+        share = own.bytes.less(UInt64((Double(excess) * part).rounded(.up))) + growth
     }
 }

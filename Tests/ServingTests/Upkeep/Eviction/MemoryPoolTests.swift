@@ -21,9 +21,44 @@ final class MemoryPoolTests: XCTestCase {
                     pool.onReport(usage, from: try XCTUnwrap(NodeID("n\(index)")), at: .zero)
                 }
             }
-            pool.beginRound()
+            pool.updateShare()
             return pool
         }
+    }
+
+    /// Three leaders that were empty at their last round, and have not reported their new keys yet.
+    private func poolsAfterBurst(limit: UInt64, bytes: UInt64) throws -> [MemoryPool] {
+        var all = try pools(limit: limit, [(0, 0, 0), (0, 0, 0), (0, 0, 0)])
+        for index in all.indices { (all[index].own.bytes, all[index].own.evictableBytes) = (bytes, bytes) }
+        return all
+    }
+
+    private func sendReport(of sender: Int, in all: inout [MemoryPool]) throws {
+        let (report, node) = (all[sender].report, try XCTUnwrap(NodeID("n\(sender)")))
+        for index in all.indices where index != sender { all[index].onReport(report, from: node, at: .zero) }
+        all[sender].noteReported()
+    }
+
+    func test_burst_whoseReportsCross_losesOnlyTheExcess() throws {
+        var all = try poolsAfterBurst(limit: 900, bytes: 800)
+        for index in all.indices { try sendReport(of: index, in: &all) }
+        XCTAssertEqual(all.map(\.excess), [500, 500, 500])
+        // Each has evicted, and the others do not know yet.
+        for index in all.indices {
+            (all[index].own.bytes, all[index].own.evictableBytes) = (300, 300)
+            all[index].updateShare()
+        }
+        XCTAssertEqual(all.map(\.excess), [0, 0, 0])
+    }
+
+    func test_burst_thatIsReportedBetweenTheShareUpdates_losesNoMoreThanTheExcess() throws {
+        var all = try poolsAfterBurst(limit: 900, bytes: 800)
+        try sendReport(of: 0, in: &all)
+        for index in [1, 2] {
+            all[index].updateShare()
+            try sendReport(of: index, in: &all)
+        }
+        XCTAssertEqual(all.map(\.excess), [500, 350, 500])
     }
 
     func test_excess_ofLeadersAlike_isSharedInProportion() throws {
@@ -47,7 +82,7 @@ final class MemoryPoolTests: XCTestCase {
         pool.own = usage
         pool.onReport(usage, from: try XCTUnwrap(NodeID("n2")), at: .zero)
         XCTAssertEqual(pool.excess, 0)
-        pool.beginRound()
+        pool.updateShare()
         XCTAssertEqual(pool.excess, 250)
     }
 
@@ -69,7 +104,7 @@ final class MemoryPoolTests: XCTestCase {
         for time in [Instant.zero, .zero + .seconds(1)] { all[0].noteLackOfVictims(at: time) }
         XCTAssertFalse(all[0].isStarved)
         all[1].onReport(all[0].report, from: try XCTUnwrap(NodeID("n0")), at: .zero)
-        all[1].beginRound()
+        all[1].updateShare()
         XCTAssertEqual(all[1].excess, 500)
         for time in [Instant.zero, .zero + .seconds(1)] { all[1].noteLackOfVictims(at: time) }
         XCTAssertTrue(all[1].isStarved)
