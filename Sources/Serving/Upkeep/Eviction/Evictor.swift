@@ -153,7 +153,7 @@ final class Evictor: ServingPart {
         guard ticks.isMultiple(of: ticksPerReport) else { return }
         let isRound: Bool = ticks.isMultiple(of: ticksPerRound)
         if isRound { beginRound(lasting: .milliseconds(50 * ticksPerRound)) } else { review() }
-        // Half a round later, leaders whose rounds begin together have each other's new idle times.
+        // Shares are updated in the middle of a round, when the idle times measured at its start have reached all leaders.
         if ticks % ticksPerRound == ticksPerRound / 2 { for index in pools.indices { pools[index].updateShare() } }
         defer { for index in pools.indices { pools[index].noteReported() } }
         guard !report.isEmpty, isRound || report != lastReport else { return }

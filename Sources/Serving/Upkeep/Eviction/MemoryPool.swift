@@ -97,7 +97,8 @@ struct MemoryPool {
 
     mutating func updateShare() {
         guard isSpread else { return }
-        // Another leader works with this node's last report or with its next one. The larger of the two errs towards larger shares.
+        // The other leaders compute their shares from this node's last report or from its next one. Using the larger figure here
+        // keeps the sum of all shares from falling below the limit.
         let own: PoolUsage = reported.bytes > own.bytes ? reported : own
         let excess: UInt64 = (own.bytes + others.bytes).less(limit)
         let growth: UInt64 = limit.less(own.bytes + others.bytes) / UInt64(reports.count + 1)
