@@ -49,6 +49,11 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(request)).run())
     }
 
+    /// The disk stalls during a fetch, and the node has loaded all its data by the time that the fetch ends.
+    func test_fetchThatNoRequestWaitsFor_wakesTheNodeOnce() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 415_418_243_023))).run())
+    }
+
     /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60

@@ -166,7 +166,7 @@ package final class SimulatedDisk: Store {
 
     /// When the next batch becomes durable, or the next fetch ends.
     var nextDue: Instant? {
-        failure == nil ? [waiting.first?.due, memory?.nextDue].compactMap { $0 }.min() : nil
+        failure == nil ? [waiting.first?.due, memory?.nextDue(after: now)].compactMap { $0 }.min() : nil
     }
 
     func advance(to now: Instant) {

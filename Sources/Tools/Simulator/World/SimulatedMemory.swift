@@ -20,8 +20,8 @@ struct SimulatedMemory {
 
     init(random: Random) { self.random = random }
 
-    /// When the next fetch ends.
-    var nextDue: Instant? { fetches.first?.due }
+    /// When the next fetch ends. A fetch wakes the node only once: if its requests have expired, the node may never collect it.
+    func nextDue(after now: Instant) -> Instant? { fetches.first { $0.due > now }?.due }
 
     func isWarm(_ key: [UInt8], in slot: Slot, at now: Instant) -> Bool { warmUntil[slot]?[key].map { $0 >= now } ?? false }
 
