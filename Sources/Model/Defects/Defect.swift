@@ -259,6 +259,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case relocateCorruptEntries = "relocate-corrupt-entries"
     case abortCorruptLocks = "abort-corrupt-locks"
     case resumeLongCommandsAfterRepair = "resume-long-commands-after-repair"
+    case supplyCorruptEntries = "supply-corrupt-entries"
     case reportRepairableDamage = "report-repairable-damage"
 
     // Publish and subscribe

@@ -182,11 +182,19 @@ package final class Supplier: ReplicationPart {
             ours.insert(name)
             return !theirs.contains(name)
         }
+        guard missing.allSatisfy({ isIntact(at: $0.key, in: replica) }) else { return .refused }
         let lacking = names.indices.filter { !ours.contains(names[$0]) }.map(UInt32.init)
         sync.counters.entriesSent += UInt64(missing.count)
         for item in missing { sync.counters.bytesSent += UInt64(item.key.count + item.entry.value.count) }
         renewPin(of: replica, for: member.node)
         return difference(missing, lacking: lacking, covered, of: replica)
+    }
+
+    /// A repair trusts what it is sent, and would replace its own intact entry by a corrupt one.
+    private func isIntact(at path: [UInt8], in replica: Replica) -> Bool {
+        guard integrity.verifiesData(of: replica), !has(.supplyCorruptEntries), let (slot, name) = replica.record(at: path)
+        else { return true }
+        return integrity.verify(name, in: slot)
     }
 
     private func difference(

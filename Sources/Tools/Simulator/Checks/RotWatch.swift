@@ -31,7 +31,11 @@ struct RotWatch {
 
     var isEmpty: Bool { all.isEmpty }
 
-    func mayRot(_ slot: Slot) -> Bool { !all.contains { $0.slot == slot && $0.repairedAt == nil } }
+    /// - Parameter copiesMax: how many copies of the shard may be corrupt at once, each in another slot.
+    func mayRot(_ slot: Slot, of shard: SlotSet, at node: SimulatedNode, copiesMax: Int) -> Bool {
+        let others: [Rot] = all.filter { $0.repairedAt == nil && shard.contains($0.slot) }
+        return others.count < copiesMax && others.allSatisfy { $0.slot != slot && $0.node != node.number }
+    }
 
     mutating func add(_ rot: Rot) { all.append(rot) }
 
@@ -52,6 +56,11 @@ struct RotWatch {
     /// Those that a read may have seen if it began at `begin`.
     func overlapping(in slot: Slot, since begin: Instant) -> [Rot] {
         all.filter { $0.slot == slot && $0.repairedAt ?? begin >= begin }
+    }
+
+    /// Whether a copy of the shard may have been under repair since `begin`.
+    func overlaps(_ shard: SlotSet, since begin: Instant) -> Bool {
+        all.contains { shard.contains($0.slot) && $0.repairedAt ?? begin >= begin }
     }
 
     /// Whether a rot in the slot that `report` names explains it.

@@ -45,7 +45,18 @@ extension World {
         guard let replica = node.process?.replicator.replica(slot) else { return false }
         return replica.isTrusted && replica.configuration == checks.model(of: slot)?.latest
             && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member)
-            && replica.slots.allSatisfy(checks.rot.mayRot)
+            && checks.rot.mayRot(slot, of: replica.slots, at: node, copiesMax: corruptCopiesMax)
             && !nodes.contains { $0.process?.replicator.replica(slot).isCorrupt == true }
+    }
+
+    /// A repair needs one intact copy of the shard, and other faults may leave the third member without a whole one.
+    private var corruptCopiesMax: Int {
+        let hasOtherFaults: Bool = plan.steps.contains { step in
+            switch step.fault {
+            case .rot, .healAll, .restartAll: false
+            default: true
+            }
+        }
+        return hasOtherFaults ? 1 : 2
     }
 }
