@@ -54,6 +54,13 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 415_418_243_023))).run())
     }
 
+    /// The leader finds a corrupt entry in one slot, and repeats the reads that were waiting in another.
+    func test_readsThatARepairRepeats_areExcusedInTheWholeShard() {
+        var request = PlanRequest(seed: 1_048)
+        request.faults = [.rot, .shard, .collection, .script, .long]
+        XCTAssertNil(World(PlanMaker.plan(request)).run())
+    }
+
     /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
     func test_freshSeeds_holdEveryLaw() {
         let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60

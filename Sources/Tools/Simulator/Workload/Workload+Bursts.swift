@@ -1,5 +1,6 @@
 import TorcBase
 import TorcHistory
+import TorcModel
 
 /// Requests that do not wait for one another.
 extension Workload {
@@ -43,8 +44,9 @@ extension Workload {
     private func check(_ burst: Burst, begunAt begin: Instant) {
         let ledger = ledgers[burst.ledger]
         guard let model = world.checks.judge(of: ledger.slot) else { return }
-        // Where a copy is mended, its reads are read again as well.
-        let mayBeMended = !world.checks.rot.overlapping(in: ledger.slot, since: begin).isEmpty
+        // A repair repeats the waiting reads of the whole shard.
+        let shard: SlotSet = model.latest?.slots ?? SlotSet([ledger.slot])
+        let mayBeMended: Bool = world.checks.rot.overlaps(shard, since: begin)
         let wasQuiet = burst.epoch != nil && burst.epoch == model.latest?.epoch && !mayBeMended
         if let problem = burst.problem(wasQuiet: wasQuiet) {
             world.fail(.pipeline, "slot \(model.slot), client \(burst.client): \(problem)")
