@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcReplication
 
 extension World {
     /// Flips one bit of one entry on the disk of `node`, in a slot whose other copies are intact and not being repaired.
@@ -49,8 +50,9 @@ extension World {
             && !nodes.contains { $0.process?.replicator.replica(slot).isCorrupt == true }
     }
 
-    /// A repair needs one intact copy of the shard, and other faults may leave the third member without a whole one.
+    /// A repair needs one intact copy of the shard, and other faults or a short backlog may leave the third member copying.
     private var corruptCopiesMax: Int {
+        guard settings.replication.backlogBytesMax >= ReplicatorSettings().backlogBytesMax else { return 1 }
         let hasOtherFaults: Bool = plan.steps.contains { step in
             switch step.fault {
             case .rot, .healAll, .restartAll: false
