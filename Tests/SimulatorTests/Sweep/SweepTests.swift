@@ -54,6 +54,16 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 415_418_243_023))).run())
     }
 
+    /// A sealed member begins to copy the shard and gets a new link to its leader, while its promise waits for the disk.
+    func test_promiseAfterANewLinkToTheLeader_needsNoSealReport() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_001_412))).run())
+    }
+
+    /// The majority is lost just before the faults end, and its nodes are still members when the clients stop.
+    func test_ringThatWaitsForAnOperator_isNotTakenForSettled() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_002_090))).run())
+    }
+
     /// The leader finds a corrupt entry in one slot, and repeats the reads that were waiting in another.
     func test_readsThatARepairRepeats_areExcusedInTheWholeShard() {
         var request = PlanRequest(seed: 1_048)

@@ -14,6 +14,9 @@ struct SealWatch {
     /// The primaries that were told, by slot.
     private var told: [Slot: Told] = [:]
     private var promised: [Slot: (epoch: Epoch, position: Version)] = [:]
+    /// The connections on which the node has declared itself complete or accepted a configuration, by slot. A leader cannot count
+    /// it on any other, so it need not hear of a seal there.
+    private var countable: [Slot: Set<Int>] = [:]
 
     /// - Parameters:
     ///   - connection: on which `message` leaves.
@@ -25,13 +28,19 @@ struct SealWatch {
         switch message {
         case .memberState(let state) where state.isSealed:
             told[state.shard.firstSlot] = Told(epoch: state.epoch, connection: connection)
-        case .accepted(let accepted) where toPrimary(accepted.shard.firstSlot, accepted.epoch) == connection:
+        case .memberState(let state) where state.isComplete:
+            countable[state.shard.firstSlot, default: []].insert(connection)
+        case .accepted(let accepted):
+            countable[accepted.shard.firstSlot, default: []].insert(connection)
+            guard toPrimary(accepted.shard.firstSlot, accepted.epoch) == connection else { return nil }
             told[accepted.shard.firstSlot] = Told(epoch: accepted.epoch, connection: connection)
         case .promise(let promise):
             promised[promise.shard.firstSlot] = (promise.epoch, promise.position)
             guard let primary = toPrimary(promise.shard.firstSlot, promise.epoch) else { return nil }
             if primary == connection { told[promise.shard.firstSlot] = Told(epoch: promise.epoch, connection: connection) }
-            guard told[promise.shard.firstSlot] != Told(epoch: promise.epoch, connection: primary) else { return nil }
+            guard countable[promise.shard.firstSlot]?.contains(primary) == true,
+                told[promise.shard.firstSlot] != Told(epoch: promise.epoch, connection: primary)
+            else { return nil }
             return "promises in epoch \(promise.epoch) of slot \(promise.shard.firstSlot) before its primary knows"
         case .acknowledge(let list):
             for item in list {

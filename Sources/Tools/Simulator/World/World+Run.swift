@@ -92,12 +92,13 @@ extension World {
             // Who was still about to leave or to stop when everything was mended comes back now.
             for node in nodes where (node.hasJoined || node.isGateway) && !node.isUp { node.start() }
             for node in nodes { node.refreshSeeds() }
-            return workload.isIdle && degradedNode == nil && checks.unsettled(in: self) == nil
+            return workload.isIdle && degradedNode == nil && !checks.isMaimed && checks.unsettled(in: self) == nil
         }
         guard !isSettled else { return checkItStays() }
         guard failure == nil else { return }
         let reasons = checks.reasons(in: self)
-        let what = checks.unsettled(in: self) ?? degradedNode.map { "\($0) is still degraded" } ?? "a client still waits"
+        let waiting: String = checks.isMaimed ? "a slot has not been repaired" : "a client still waits"
+        let what = checks.unsettled(in: self) ?? degradedNode.map { "\($0) is still degraded" } ?? waiting
         if reasons.isEmpty {
             fail(.stuck, what)
         } else {
