@@ -64,6 +64,12 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_002_090))).run())
     }
 
+    func test_readerOfTwoDatabases_maySeeAFlippedBit() {
+        var request = PlanRequest(seed: 20_057)
+        request.faults = [.rot, .shard, .script, .long]
+        XCTAssertNil(World(PlanMaker.plan(request)).run())
+    }
+
     /// The leader finds a corrupt entry in one slot, and repeats the reads that were waiting in another.
     func test_readsThatARepairRepeats_areExcusedInTheWholeShard() {
         var request = PlanRequest(seed: 1_048)

@@ -57,15 +57,22 @@ final class DatabaseLockWorkload: SideWorkload {
         let other: String = String(Self.databases[1 - index].number)
         let commands: [[String]] = [["get", "k1"], ["select", other], ["get", "k1"], ["get", "k\(Self.keyCount)"]]
         let level: Consistency = clients.random.chance(permille: 300) ? .one : .quorum
+        let began: Instant = world.now
         clients.ask(commands, in: Self.databases[index], Self.slots[index], isWrite: false, at: level, pause: .milliseconds(300))
         {
             [unowned self] lines in
             let values: [Substring] = (lines ?? []).filter { $0 == "$-1" || $0.first?.isNumber == true }
             // A copy that is being repaired may be ahead of its log in parts.
-            if level == .quorum || world.checks.rot.isEmpty, Set(values).count > 1 {
+            if level == .quorum || world.checks.rot.isEmpty, Set(values).count > 1, !showsRot(values, since: began) {
                 fail("a reader of both databases saw \(values)")
             }
             look(from: index)
+        }
+    }
+
+    private func showsRot(_ values: [Substring], since began: Instant) -> Bool {
+        zip(Self.databases, Self.slots).contains { database, slot in
+            clients.rotExcuses(values, to: ["k1", "k\(Self.keyCount)"], of: database, slot, since: began)
         }
     }
 
