@@ -76,6 +76,7 @@ class Standby(Base):
         zero.execute_command("HEXPIRE", "hash", 3_600, "FIELDS", 1, "field9")
         zero.function_load("#!lua name=kept\nredis.register_function{function_name='one', callback=function() return 1 end, flags={'no-writes'}}")
         self.await_equal(first.nodes[0], second.nodes[0])
+        until(reader.function_list, 30, "the library arrives")  # it was loaded after the last change of a key
         self.assertEqual((reader.fcall("one", 0), reader.evalsha(sha, 0)), (1, 7))
         self.assertEqual(reader.eval("return redis.call('HGET', KEYS[1], 'field7')", 1, "hash"), b"new")
         for write in lambda: reader.set("own", 1), lambda: reader.flushall(), lambda: reader.eval("return redis.call('DEL', KEYS[1])", 1, "hash"):
