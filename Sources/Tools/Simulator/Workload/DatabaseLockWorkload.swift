@@ -63,17 +63,17 @@ final class DatabaseLockWorkload: SideWorkload {
             [unowned self] lines in
             let values: [Substring] = (lines ?? []).filter { $0 == "$-1" || $0.first?.isNumber == true }
             // A copy that is being repaired may be ahead of its log in parts.
-            if level == .quorum || world.checks.rot.isEmpty, Set(values).count > 1, !showsRot(values, since: began) {
-                fail("a reader of both databases saw \(values)")
-            }
+            if level == .quorum || world.checks.rot.isEmpty, Set(values).count > 1 { checkDiffering(values, since: began) }
             look(from: index)
         }
     }
 
-    private func showsRot(_ values: [Substring], since began: Instant) -> Bool {
-        zip(Self.databases, Self.slots).contains { database, slot in
-            clients.rotExcuses(values, to: ["k1", "k\(Self.keyCount)"], of: database, slot, since: began)
-        }
+    /// A plain read may return a corrupt value. All the other values must still agree.
+    private func checkDiffering(_ values: [Substring], since began: Instant) {
+        let rots: [RotWatch.Rot] = Self.slots.flatMap { world.checks.rot.overlapping(in: $0, since: began) }
+        let intact: Set<Substring> = Set(values).subtracting(rots.map { Substring(decoding: $0.corrupt.value, as: UTF8.self) })
+        guard intact.count <= 1 else { return fail("a reader of both databases saw \(values)") }
+        world.skip(\.corruptReads)
     }
 
     private func fail(_ text: String) {
