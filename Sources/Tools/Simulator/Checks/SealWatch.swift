@@ -14,8 +14,8 @@ struct SealWatch {
     /// The primaries that were told, by slot.
     private var told: [Slot: Told] = [:]
     private var promised: [Slot: (epoch: Epoch, position: Version)] = [:]
-    /// The connections on which the node has declared itself complete or accepted a configuration, by slot. A leader cannot count
-    /// it on any other, so it need not hear of a seal there.
+    /// The connections on which the node has declared itself complete or accepted a configuration, by slot. A leader counts the
+    /// node only on these, so only these must carry the news of a seal.
     private var countable: [Slot: Set<Int>] = [:]
 
     /// - Parameters:
