@@ -64,6 +64,10 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_002_090))).run())
     }
 
+    func test_disk_isNotRolledBack_whileAWitnessIsAboutToCrash() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 572_483_657_094))).run())
+    }
+
     func test_readerOfTwoDatabases_maySeeAFlippedBit() {
         var request = PlanRequest(seed: 20_057)
         request.faults = [.rot, .shard, .script, .long]

@@ -108,6 +108,8 @@ extension World {
         guard let backup = node.backup, backup.diskID == node.disk.diskID else { return false }
         return nodes.allSatisfy { other in
             guard other !== node, other.hasJoined, !other.isRetired, !other.isClone else { return true }
+            // A crash that is already scheduled would erase what this node has heard.
+            guard other.effectsLeft == nil else { return false }
             return other.process?.testimony(of: node.member).map { $0.position > backup.position } ?? false
         }
     }
