@@ -113,7 +113,7 @@ final class RedisConversation: Conversation {
     /// True if `order` decides when a command is taken up. Reads from copies keep no order in any ring.
     @inline(__always)
     var isStrict: Bool {
-        session.layout == .sharded && (session.pipelineOrder ?? redis.pipelineOrder) == .strict && !session.readsCopies
+        session.layout != .oneShard && (session.pipelineOrder ?? redis.pipelineOrder) == .strict && !session.readsCopies
     }
 
     var speaks: ProtocolKind { .resp }

@@ -120,7 +120,7 @@ package final class ShardService {
     /// True if all slots share a log, as far as this node knows.
     package var isOneShard: Bool {
         layout == .oneShard
-            || layout == .auto
+            || layout.hasWideShards
                 && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).spansRing } == true
     }
 

@@ -53,12 +53,12 @@ final class DatabaseLayoutTests: XCTestCase {
     func test_history_keepsTheFoundingLayoutThroughChanges() throws {
         let time = Timestamp(milliseconds: 1)
         var history = RingHistory()
-        history.takeOver(.foundingSingle(replicas: 3), at: time)
+        history.takeOver(try XCTUnwrap(.founding(replicas: 3, .single, .auto)), at: time)
         XCTAssertEqual(history.state.settings?.areChanged, false)
         for _ in 0...RingHistory.itemsMax { history.add(.parameter(Parameter(.init(.readLeases), 1)), "", at: time) }
         let settings: RingSettings = try XCTUnwrap(try RingHistory(history.bytes).state.settings)
         XCTAssertEqual(settings.layout, .single)
-        XCTAssertEqual(settings.level, .four)
+        XCTAssertEqual(settings.level, .six)
         XCTAssertTrue(settings.areChanged)
     }
 }

@@ -134,7 +134,7 @@ package final class Coordinator: LocalCoordinator {
                 let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
                 return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
             }
-            if service.layout == .auto, case .procedure(var procedure) = operation {
+            if service.layout.hasWideShards && service.layout.maySplit, case .procedure(var procedure) = operation {
                 procedure.spansSlots = false
                 operation = .procedure(procedure)
             }

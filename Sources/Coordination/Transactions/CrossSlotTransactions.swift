@@ -72,7 +72,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// Nil unless the request's commands can run at their leaders.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard let procedure = request.procedure, service.layout == .auto, request.mayVote,
+        guard let procedure = request.procedure, service.layout.hasWideShards && service.layout.maySplit, request.mayVote,
             let bundle = service.executor.runner?.bundle(of: procedure)
         else { return nil }
         // A script whose keys share a slot is here because it has reached beyond that.
@@ -122,7 +122,9 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// - Returns: false if the ring has too many shards to stop them all, so that the request goes to its leader like any other.
     func openCut(in slot: Slot, token: UInt64) -> Bool {
-        guard service.layout == .auto, replicator.areAllShardsWide, !replicator.has(.markShardsUnlocked) else { return false }
+        guard service.layout.hasWideShards && service.layout.maySplit, replicator.areAllShardsWide,
+            !replicator.has(.markShardsUnlocked)
+        else { return false }
         let cut: CutOpening = CutOpening(in: slot, token: token, at: coordinator)
         cuts.append(cut)
         cut.begin()

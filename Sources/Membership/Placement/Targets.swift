@@ -76,7 +76,7 @@ package struct Targets: Equatable, Sendable {
             leaderships = records.indices.map { row[0] == $0 ? Slot.count : 0 }
             return
         }
-        groups = rules.layout == .auto ? Self.groups(in: chosen, replicas: replicas) : []
+        groups = rules.layout.hasWideShards ? Self.groups(in: chosen, replicas: replicas) : []
         choice.drain(&chosen)
         var led: [Int] = Array(repeating: 0, count: records.count)
         for start in stride(from: 0, to: chosen.count, by: replicas) { led[Int(chosen[start])] += 1 }
@@ -96,7 +96,7 @@ package struct Targets: Equatable, Sendable {
     }
 
     /// True if shards should split and merge until they follow `group(of:)`.
-    package var shapesShards: Bool { rules.layout == .auto && !members.isEmpty }
+    package var shapesShards: Bool { rules.layout.hasWideShards && rules.layout.maySplit && !members.isEmpty }
 
     /// The same number for all slots that should share a shard.
     package func group(of slot: Slot) -> Int { groups.isEmpty ? 0 : Int(groups[slot.index]) }

@@ -1,17 +1,20 @@
-/// Where a ring keeps the keys of database 0. It is chosen when the ring is founded (`-db0`, `-sharding`), and can later
-/// change only to `auto`, which moves no key.
+/// Where a ring keeps the keys of database 0, and how it places its slots. It is chosen when the ring is founded (`-db0`,
+/// `-sharding`), and can later change only to `auto`, which moves no key.
 ///
 /// Only the code that reads a client's request asks for the layout. It turns the number 0 into one of two `Database` values, and from
 /// there on the request itself says where its keys are.
 package enum DatabaseLayout: String, CaseIterable, Sendable {
-    /// Each key is in the slot that it hashes to.
+    /// Each key is in the slot that it hashes to. A ring has this layout if it was founded before data format 18 with a shard for each
+    /// slot. It is placed like `always`.
     case sharded
-    /// All keys are in one slot, like those of any other database.
+    /// All keys are in one slot, like those of any other database. The slots are placed as with `always`.
     case single
     /// Each key is in the slot that it hashes to, and all slots are one shard.
     case oneShard
     /// The same while every node holds every key. Otherwise the slots with the same leader and members are a shard.
     case auto
+    /// The slots are spread over all nodes at any size of the ring. Those with the same leader and members are a shard.
+    case always
 
     /// The values of `-db0`.
     package static let choices: [DatabaseLayout] = [.sharded, .single]
@@ -23,20 +26,40 @@ package enum DatabaseLayout: String, CaseIterable, Sendable {
         choice == other.choice ? "-sharding \(sharding ?? "always")" : "-db0 \(choice)"
     }
 
-    /// Its value of `-sharding`; nil if it has a shard for each slot.
-    package var sharding: String? { self == .oneShard ? "never" : self == .auto ? "auto" : nil }
-    /// The layout of a ring that nodes found together; nil if their choices conflict. `auto` yields to a shard for each slot, which
-    /// earlier releases and `-redis-cluster` ask for.
-    package func joined(with other: DatabaseLayout) -> DatabaseLayout? {
-        self == other ? self : Set([self, other]) == [.auto, .sharded] ? .sharded : nil
+    /// Its value of `-sharding`; nil if that flag did not decide it.
+    package var sharding: String? {
+        switch self {
+        case .auto: "auto"
+        case .always: "always"
+        case .oneShard: "never"
+        case .sharded, .single: nil
+        }
     }
 
+    /// The layout of a ring that nodes found together; nil if their choices conflict. `auto` yields to `always`, which
+    /// `-redis-cluster` asks for.
+    package func joined(with other: DatabaseLayout) -> DatabaseLayout? {
+        self == other ? self : Set([self, other]) == [.auto, .always] ? .always : nil
+    }
+
+    /// False if the ring stays one shard.
+    package var maySplit: Bool { self != .oneShard }
+
     /// True if its slots share logs, and a new ring begins as one shard.
-    package var hasWideShards: Bool { self == .oneShard || self == .auto }
+    package var hasWideShards: Bool { self != .sharded }
 
     /// On the wire and on disk: do not change it.
-    package var code: UInt8 { self == .sharded ? 0 : self == .single ? 1 : self == .oneShard ? 2 : 3 }
-    package init(code: UInt8) { self = code == 1 ? .single : code == 2 ? .oneShard : code == 3 ? .auto : .sharded }
+    package var code: UInt8 {
+        switch self {
+        case .sharded: 0
+        case .single: 1
+        case .oneShard: 2
+        case .auto: 3
+        case .always: 4
+        }
+    }
+
+    package init(code: UInt8) { self = Self.allCases.first { $0.code == code } ?? .sharded }
 
     /// Database 0 in this layout.
     package var zero: Database { self == .single ? .zeroInOneSlot : .zero }

@@ -126,7 +126,8 @@ package struct RingHistory: Equatable, Sendable {
         let isFounding: Bool = items.isEmpty && later == .founding(replicas: later.replicas, later.layout, clusterCommands)
         let choices: String =
             (later.layout == .single
-                ? "database 0 is in one slot, " : later.layout == .oneShard ? "sharding is never, " : "")
+                ? "database 0 is in one slot, "
+                : later.layout == .oneShard ? "sharding is never, " : later.layout == .always ? "sharding is always, " : "")
             + (clusterCommands == .auto ? "" : "cluster-commands is \(clusterCommands.rawValue), ")
         let words: String =
             isFounding

@@ -122,7 +122,7 @@ struct Checkup {
                 "as in Redis Cluster"
             } else if node.ringNode.layout == .sharded {
                 "which torc RING sharding=auto would change"
-            } else if node.ringNode.layout == .auto, node.ringParameters.pipelineOrder == .perKey {
+            } else if node.ringNode.layout.maySplit, node.ringParameters.pipelineOrder == .perKey {
                 "which torc RING pipeline-order=strict would change"
             } else {
                 nil

@@ -23,7 +23,7 @@ extension TorcNode {
 
     /// Connections go by what the ring is now: one shard, or several.
     private func followLayout() {
-        clients.layout = ringNode.layout != .auto ? ringNode.layout : ringNode.service.isOneShard ? .oneShard : .sharded
+        clients.layout = ringNode.layout == .single ? .single : ringNode.service.isOneShard ? .oneShard : .sharded
     }
 
     private func rememberAutomaticSharding() {

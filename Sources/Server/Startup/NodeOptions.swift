@@ -117,6 +117,6 @@ extension NodeOptions {
 
     /// What the flags `-db0`, `-sharding` and `-redis-cluster` come to.
     var foundingLayout: DatabaseLayout {
-        layout == .single ? .single : sharding == .never ? .oneShard : sharding == .auto && !redisCluster ? .auto : .sharded
+        layout == .single ? .single : sharding == .never ? .oneShard : sharding == .auto && !redisCluster ? .auto : .always
     }
 }

@@ -48,7 +48,7 @@ final class TwoPhaseCommit {
         locks.home = name != nil ? requests[0].slot : plan.effects.keys.min()
         let home: SlotLock.ID? = locks.home.flatMap(locks.id)
         if home != nil { coordinator.lockRecovery.forgetFinished() }
-        if coordinator.service.layout == .auto, plan.effects.count > 1 {
+        if coordinator.service.layout.hasWideShards && coordinator.service.layout.maySplit, plan.effects.count > 1 {
             (events, latestCut) = (plan.events, coordinator.bundles.latestCut)
         }
         if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = forLeader(effects) }
