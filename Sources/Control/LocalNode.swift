@@ -19,8 +19,6 @@ package protocol LocalNode: AnyObject {
     var linkedGateways: [NodeID] { get }
 
     func isLinked(_ node: NodeID) -> Bool
-    /// Empty if there is no link.
-    func features(of node: NodeID) -> PeerFeatures
     /// How long a linked peer has been silent; nil if there is no link.
     func silence(of node: NodeID) -> Duration?
     /// Nil if the node is unknown.

@@ -36,8 +36,6 @@ package protocol SlotView: AnyObject {
     func keyCount(of database: Database) -> Int
     func randomName(of database: Database) -> [UInt8]?
 
-    /// Names the nodes to upgrade if the ring is below `level`.
-    func obstacle(to level: FeatureLevel) -> String?
     /// Whether no node lacks room.
     var hasRoom: Bool { get }
     /// Why a member has no room for that; nil: all have.

@@ -123,9 +123,6 @@ extension HTTPConversation {
 
     /// `POST /cluster/pages`: writes pages and heads under reserved ids, atomically for each collection.
     func restore(_ parts: [HTTPPagesRequest.Part], of request: HTTPPagesRequest) {
-        if parts.contains(where: \.isString), let obstacle = clients.ring?.obstacle(toUsing: .six) {
-            return fail(HTTPFault(.conflict, "a string with pages needs a newer release: \(obstacle)"))
-        }
         let result: RestoreResult = RestoreResult()
         RequestWindow.run(size: .max) { [unowned self] index, done in
             guard index < parts.count else { return false }

@@ -37,7 +37,6 @@ extension ProcedureRun {
     }
 
     private func handle(_ info: CommandInfo) throws(RedisFault) {
-        if info.level > .oldestPeer { try context.require(info.level, for: "'\(info.name)'") }
         guard view != nil else { return neededSlot = try info.reach(of: context.command, in: database)?.slot ?? Slot(key: []) }
         guard let handler = Self.handlers[info.place] else { throw CommandTable.unknown(context.command) }
         if !context.hasRoom, info.addsData, let reason = view?.shortage(for: Write(.set([]), for: .forever)) {

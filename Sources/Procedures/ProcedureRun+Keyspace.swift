@@ -114,7 +114,6 @@ extension ProcedureRun {
             context.leaveSlot()
             throw .crossSlot
         }
-        try context.requireListing(of: database)
         return view
     }
 

@@ -6,8 +6,6 @@ import TorcModel
 package struct ServingSettings: Sendable {
     /// For simulated rings: the one async database.
     package var alwaysAsync: Database?
-    /// For simulated rings, most of which have no settings and so no feature level.
-    package var alwaysUsesLevelSix: Bool = false
     /// A shorter value is logged whole.
     package var patchBytesMin: Int = 256
     /// A longer string gets pages at its first partial write.

@@ -16,12 +16,6 @@ package final class ShardService {
         }
     }
     package var layout: DatabaseLayout = .sharded
-    /// True once the ring's settings record that level: no node without patches and provisional responses can join any more.
-    package var usesLevelSix: Bool
-    /// Why the ring cannot yet do what needs that level; nil if it can.
-    package var obstacle: (FeatureLevel) -> String? = { _ in nil }
-    /// The same for requests of level six that store nothing, so that the ring need not record the level.
-    package var obstacleToNewRequests: () -> String? = { nil }
 
     package let lockTable: LockTable = LockTable()
     package let admission: Admission
@@ -65,7 +59,6 @@ package final class ShardService {
     package init(_ replicator: Replicator, settings: ServingSettings) {
         self.settings = settings
         self.replicator = replicator
-        usesLevelSix = settings.alwaysUsesLevelSix
         let queue: WaitQueue = WaitQueue()
         admission = Admission(replicator, queue, lockTable)
         keyLocks = KeyLocks(replicator)

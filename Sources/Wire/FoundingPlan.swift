@@ -7,16 +7,13 @@ package struct FoundingPlan: Equatable, Sendable {
     package let founder: Member
     /// All founding nodes but readers, the founder included. Their incarnation is 0 until they join.
     package let records: [RingRecord]
-    /// The founding nodes that run 0.1.0. Only a founder of 0.2.0 names any, and this release does not adopt such a plan.
-    package let olderNodes: [NodeID]
     package let replicas: UInt8
     /// The digest of the founder's placement table. A node that computes another table must not use the plan.
     package let targetsDigest: UInt64
 
-    package init(founder: Member, records: [RingRecord], olderNodes: [NodeID], replicas: UInt8, targetsDigest: UInt64) {
+    package init(founder: Member, records: [RingRecord], replicas: UInt8, targetsDigest: UInt64) {
         self.founder = founder
         self.records = records
-        self.olderNodes = olderNodes
         self.replicas = replicas
         self.targetsDigest = targetsDigest
     }
@@ -26,7 +23,6 @@ extension FoundingPlan: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(founder)
         writer.write(records)
-        writer.write(olderNodes)
         writer.write(replicas)
         writer.write(targetsDigest)
     }
@@ -34,7 +30,6 @@ extension FoundingPlan: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         founder = try reader.read()
         records = try reader.readArray(elementBytesMin: RingRecord.wireBytesMin)
-        olderNodes = try reader.readArray(elementBytesMin: 2)
         replicas = try reader.readUInt8()
         targetsDigest = try reader.readUInt64()
     }

@@ -8,14 +8,11 @@ import TorcModel
 package struct Hello: Equatable, Sendable {
     /// No JSON, RESP or HTTP connection begins with it, and it is no UTF-8.
     package static let magic: UInt8 = 0xF5
-    package static let protocolVersion: UInt16 = 7
-    /// What a gateway writes in the place of the version. An earlier release refuses that in words; it would otherwise take the
-    /// gateway for a reader, and remember it for ever.
-    package static let gatewayVersion: UInt16 = 0x8000 | protocolVersion
+    package static let protocolVersion: UInt16 = 8
     package static let bytesMax = 4 * 1024
 
     package let version: UInt16
-    package let features: PeerFeatures
+    package let isGateway: Bool
     /// Nil: the sender has no ring yet and wants to join this one.
     package let ring: RingID?
     package let replicas: UInt8
@@ -30,10 +27,7 @@ package struct Hello: Equatable, Sendable {
     /// The layout that the sender would found a ring with. It stands behind `settings`, and only if it is not `sharded`.
     package let layout: DatabaseLayout
 
-    /// Stands in the features, whose highest bits older programs say nothing in, and ignore.
     package let purpose: Purpose
-
-    private static let purposeShift: UInt64 = 56
 
     /// What the connection is for. The numbers are on the wire: do not change them.
     package enum Purpose: UInt8, Sendable {
@@ -46,12 +40,12 @@ package struct Hello: Equatable, Sendable {
     }
 
     package init(
-        version: UInt16 = Hello.protocolVersion, features: PeerFeatures = .own, ring: RingID?, replicas: UInt8,
+        version: UInt16 = Hello.protocolVersion, isGateway: Bool = false, ring: RingID?, replicas: UInt8,
         record: RingRecord, dialled: NodeID?, start: NodeStart? = nil, settings: UInt64 = 0, purpose: Purpose = .link,
         layout: DatabaseLayout = .sharded
     ) {
         self.version = version
-        self.features = features
+        self.isGateway = isGateway
         self.ring = ring
         self.replicas = replicas
         self.record = record
@@ -64,20 +58,19 @@ package struct Hello: Equatable, Sendable {
 }
 
 extension Hello {
-    package var isGateway: Bool { features.contains(.isGateway) }
-
     /// The same, only to see who answers.
     package var looking: Hello {
         Hello(
-            version: version, features: features, ring: ring, replicas: replicas, record: record, dialled: dialled,
+            version: version, isGateway: isGateway, ring: ring, replicas: replicas, record: record, dialled: dialled,
             start: start, settings: settings, purpose: .look, layout: layout)
     }
 }
 
 extension Hello: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(isGateway ? Hello.gatewayVersion : version)
-        writer.write(features.rawValue | UInt64(purpose.rawValue) << Hello.purposeShift)
+        writer.write(version)
+        writer.write(isGateway)
+        writer.write(purpose.rawValue)
         writer.write(ring?.rawValue ?? 0)
         writer.write(replicas)
         writer.write(record)
@@ -89,14 +82,11 @@ extension Hello: WireFormat {
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let version = try reader.readUInt16()
-        guard version == Hello.protocolVersion || version == Hello.gatewayVersion else {
+        guard version == Hello.protocolVersion else {
             throw .invalid("protocol version \(version)")
         }
-        let word = try reader.readUInt64()
-        let features = PeerFeatures(rawValue: word & (1 << Hello.purposeShift - 1))
-        guard features.contains(.isGateway) == (version == Hello.gatewayVersion) else { throw .invalid("role") }
-        // What a later program may want is not known here: it wants a link at least.
-        let purpose = Purpose(rawValue: UInt8(word >> Hello.purposeShift)) ?? .link
+        let isGateway: Bool = try reader.readBool()
+        guard let purpose = Purpose(rawValue: try reader.readUInt8()) else { throw .invalid("purpose") }
         let ring = try reader.readUInt64()
         let replicas = try reader.readUInt8()
         let record: RingRecord = try reader.read()
@@ -105,7 +95,7 @@ extension Hello: WireFormat {
         let settings: UInt64 = reader.isAtEnd ? 0 : try reader.readUInt64()
         let layout: UInt8 = reader.isAtEnd ? 0 : try reader.readUInt8()
         self.init(
-            features: features, ring: ring == 0 ? nil : RingID(rawValue: ring),
+            isGateway: isGateway, ring: ring == 0 ? nil : RingID(rawValue: ring),
             replicas: replicas, record: record, dialled: dialled,
             start: start, settings: settings, purpose: purpose, layout: DatabaseLayout(code: layout))
     }
@@ -114,8 +104,7 @@ extension Hello: WireFormat {
 /// The answer to `Hello`.
 package enum Welcome: Equatable, Sendable {
     /// The connection carries frames from now on.
-    /// - Parameter features: stand last: a node that knows none says nothing there, and ignores what is there.
-    case accepted(ring: RingID, replicas: UInt8, record: RingRecord, features: PeerFeatures = .own)
+    case accepted(ring: RingID, replicas: UInt8, record: RingRecord)
     /// In words, for the operator of the other node; `isFinal`: trying again will not help.
     /// - Parameter respondent: who refuses; stands last.
     case refused(reason: String, isFinal: Bool, respondent: Respondent? = nil)
@@ -126,13 +115,12 @@ extension Welcome: WireFormat {
 
     package func write(to writer: inout ByteWriter) {
         switch self {
-        case .accepted(let ring, let replicas, let record, let features):
+        case .accepted(let ring, let replicas, let record):
             writer.write(UInt8(1))
             writer.write(Hello.protocolVersion)
             writer.write(ring.rawValue)
             writer.write(replicas)
             writer.write(record)
-            writer.write(features.rawValue)
         case .refused(let reason, let isFinal, let respondent):
             writer.write(UInt8(2))
             writer.write(reason)
@@ -147,8 +135,7 @@ extension Welcome: WireFormat {
             let ring = RingID(rawValue: try reader.readUInt64())
             let replicas = try reader.readUInt8()
             let record: RingRecord = try reader.read()
-            let features = reader.isAtEnd ? [] : PeerFeatures(rawValue: try reader.readUInt64())
-            self = .accepted(ring: ring, replicas: replicas, record: record, features: features)
+            self = .accepted(ring: ring, replicas: replicas, record: record)
         case 2:
             let reason = try reader.readString(max: Welcome.reasonBytesMax)
             let isFinal = try reader.readBool()

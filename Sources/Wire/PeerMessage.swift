@@ -8,7 +8,6 @@ import TorcModel
 package enum PeerMessage: Equatable, Sendable {
     /// Nothing but a sign of life.
     case keepAlive
-    /// Only for nodes with `PeerFeatures.healthProbes`.
     indirect case health(HealthProbe)
 
     // What the ring knows
@@ -31,7 +30,7 @@ package enum PeerMessage: Equatable, Sendable {
     case loading(Bool)
     /// What the sender has no room for; nil: it has room again.
     case shortage(Shortage?)
-    /// To a member that is out of space: the sender's shards that go on without it. Needs `PeerFeatures.healthProbes`.
+    /// To a member that is out of space: the sender's shards that go on without it.
     case excuses([ShardSize])
     indirect case cache(CacheMessage)
     /// The sender has these slots durably up to there.

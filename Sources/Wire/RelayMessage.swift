@@ -8,7 +8,7 @@ package struct RelayMessage: Equatable, Sendable {
         /// Proposes the link. Neither end gives up its present link yet.
         case offer(Hello)
         /// The answer to an offer. The first `data` of the node that made the offer opens the link.
-        case accept(RingID, RingRecord, PeerFeatures)
+        case accept(RingID, RingRecord)
         /// A piece of an encoded `PeerMessage`. Each direction numbers its pieces from 0.
         case data(sequence: UInt64, isLast: Bool, [UInt8])
         /// The link is unknown at its other end, or the relay cannot forward its data.
@@ -48,11 +48,10 @@ extension RelayMessage: WireFormat {
             inner.write(hello)
             writer.write(UInt8(1))
             writer.write(inner.bytes)
-        case .accept(let ring, let record, let features):
+        case .accept(let ring, let record):
             writer.write(UInt8(2))
             writer.write(ring.rawValue)
             writer.write(record)
-            writer.write(features.rawValue)
         case .data(let sequence, let isLast, let bytes):
             writer.write(UInt8(3))
             writer.write(sequence)
@@ -72,8 +71,7 @@ extension RelayMessage: WireFormat {
             body = .offer(try inner.read())
         case 2:
             let ring = RingID(rawValue: try reader.readUInt64())
-            let record: RingRecord = try reader.read()
-            body = .accept(ring, record, PeerFeatures(rawValue: try reader.readUInt64()))
+            body = .accept(ring, try reader.read())
         case 3:
             let sequence = try reader.readUInt64()
             let isLast = try reader.readBool()

@@ -35,8 +35,8 @@ package struct RequestRun: Equatable, Sendable {
     private static let headBytes = 24
     private static let commandHeadBytes: Int = 4
 
-    /// Only 0.1.0 sent 3: do not reuse it. A `sharingSet` does not show its version, and needs feature level six.
-    private enum Kind: UInt8 { case get = 1, set = 2, command = 4, sharingSet = 5 }
+    /// A `sharingSet` does not show its version.
+    private enum Kind: UInt8 { case get = 1, set = 2, command = 3, sharingSet = 4 }
 
     /// Names the coordinator in the ids of its requests.
     package let origin: UInt64
@@ -55,11 +55,11 @@ package struct RequestRun: Equatable, Sendable {
     }
 
     /// - Returns: its place, for `at`.
-    package mutating func append(_ request: RequestView, _ address: Address, usesLevelSix: Bool = false) -> Int {
+    package mutating func append(_ request: RequestView, _ address: Address) -> Int {
         let place = bytes.count
         switch request.kind {
         case .get: append(.get, request, address, value: UnsafeRawBufferPointer(start: nil, count: 0))
-        case .set(let value): append(usesLevelSix && !request.showsVersion ? .sharingSet : .set, request, address, value: value)
+        case .set(let value): append(request.showsVersion ? .set : .sharingSet, request, address, value: value)
         case .command(let command):
             let number: UInt16 = command.script.map { self.number(of: $0.takeUnretainedValue()) } ?? 0
             let head: UInt32 = UInt32(command.database.code) | UInt32(command.flags.rawValue) << 8 | UInt32(number) << 16

@@ -58,7 +58,6 @@ final class DatabaseLayoutTests: XCTestCase {
         for _ in 0...RingHistory.itemsMax { history.add(.parameter(Parameter(.init(.readLeases), 1)), "", at: time) }
         let settings: RingSettings = try XCTUnwrap(try RingHistory(history.bytes).state.settings)
         XCTAssertEqual(settings.layout, .single)
-        XCTAssertEqual(settings.level, .six)
         XCTAssertTrue(settings.areChanged)
     }
 }

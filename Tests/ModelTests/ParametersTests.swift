@@ -37,14 +37,13 @@ final class ParametersTests: XCTestCase {
         XCTAssertEqual(all, Parameters())
     }
 
-    func test_history_keepsThem_andRaisesTheLevel() throws {
+    func test_history_keepsThem() throws {
         let wanted = try parameters("db3.maxmemory=1mb script-time-limit=500")
         var history = RingHistory()
         history.add(.replicas(3), "", at: Timestamp(milliseconds: 1))
         for parameter in wanted.assigned { history.add(.parameter(parameter), "", at: Timestamp(milliseconds: 1)) }
         let settings = try XCTUnwrap(RingHistory(history.bytes).state.settings)
         XCTAssertEqual(settings.parameters, wanted)
-        XCTAssertEqual(settings.level, .five)
         XCTAssertEqual(try RingSettings(settings.bytes), settings)
     }
 

@@ -6,21 +6,44 @@ import XCTest
 final class RingSettingsTests: XCTestCase {
     private let keyspace = Parameter(.init(.keyEvents), UInt64(KeyEventClasses.keyspace.rawValue))
 
-    func test_bytes_areReadAsTheyWereWritten_andWhatLaterReleasesAdd_isPassedOver() throws {
-        let settings = RingSettings(number: 7, replicas: 5)
+    func test_bytes_ofEveryRelease_areRead() throws {
+        var (settings, bytes): (RingSettings, [UInt8]) = (
+            RingSettings(number: 7, replicas: 5), [7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0]
+        )
+        XCTAssertEqual(try RingSettings(bytes), settings)
+        settings.parameters.set(keyspace)
+        bytes += [0, 8]
+        XCTAssertEqual(try RingSettings(bytes), settings)
+        XCTAssertEqual(try RingSettings(bytes + [3, 0]), settings)
+        settings.parameters.set(Parameter(.init(.readLeases), 1))
+        XCTAssertEqual(try RingSettings(bytes + [3, 1]), settings)
+        settings.layout = .single
+        XCTAssertEqual(try RingSettings(bytes + [4, 1, 1]), settings)
+        settings.layout = .auto
+        XCTAssertEqual(try RingSettings(bytes + [6, 1, 3, 0, 0, 0, 0]), settings)
         XCTAssertEqual(try RingSettings(settings.bytes), settings)
-        XCTAssertEqual(settings.bytes, [7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0])
-        var full = settings
-        full.parameters.set(keyspace)
-        XCTAssertEqual(full.bytes, settings.bytes + [0, 8])
-        XCTAssertEqual(try RingSettings(full.bytes), full)
-        full.level = .three
-        full.parameters.set(Parameter(.init(.readLeases), 1))
-        XCTAssertEqual(full.bytes, settings.bytes + [0, 8, 3, 1])
-        XCTAssertEqual(try RingSettings(full.bytes + [1, 2, 3]), full)
     }
 
-    func test_leaderRules_surviveTheHistorysEncoding_andKeepOlderNodesOut() throws {
+    func test_history_withARecordedFeatureLevel_keepsItsNumbersAndSettings() throws {
+        var writer = ByteWriter()
+        writer.write(UInt8(1))
+        writer.write([RingRecord]())
+        writer.write(RingSettings?.none)
+        writer.write(UInt32(2))
+        for (number, kind, value): (UInt64, UInt8, UInt8) in [(1, 2, 3), (2, 7, 5)] {
+            writer.write(number)
+            writer.write(Timestamp(milliseconds: 1))
+            writer.write(kind)
+            writer.write(value)
+            writer.write("words")
+        }
+        let history = try RingHistory(writer.bytes)
+        XCTAssertEqual(history.items.map(\.change), [.replicas(3), .obsolete])
+        XCTAssertEqual(history.state.settings, RingSettings(number: 2, replicas: 3))
+        XCTAssertEqual(try RingHistory(history.bytes), history)
+    }
+
+    func test_leaderRules_surviveTheHistorysEncoding() throws {
         var (history, rules) = (RingHistory(), LeaderRules())
         (rules.zone, rules.drained) = ("eu west", [try XCTUnwrap(NodeID("n1"))])
         for change: RingHistory.Change in [.replicas(3), .leaderRules(rules), .replicas(5)] {
@@ -28,7 +51,6 @@ final class RingSettingsTests: XCTestCase {
         }
         let settings = try RingSettings(try XCTUnwrap(RingHistory(history.bytes).state.settings).bytes)
         XCTAssertEqual(settings.leaderRules, rules)
-        XCTAssertEqual(settings.level, .six)
     }
 
     func test_keyEvents_otherSettingsChange_stay() throws {

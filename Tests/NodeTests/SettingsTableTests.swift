@@ -23,7 +23,6 @@ final class SettingsTableTests: XCTestCase {
             XCTAssertEqual(try Parameter(assignment: parameter.assignment), parameter)
             let settings = try XCTUnwrap(history([parameter]).state.settings)
             XCTAssertEqual(settings.parameters.assigned, [parameter])
-            XCTAssertEqual(settings.level, parameter.key.name.spec.level)
             XCTAssertEqual(try RingSettings(settings.bytes), settings)
         }
     }

@@ -41,8 +41,6 @@ package final class DictionaryView: SlotView {
     package var isTurnLong: Bool { false }
     package func noteOverrun() {}
     package func verifyReadEntries() {}
-    package var level = FeatureLevel.five
-    package func obstacle(to wanted: FeatureLevel) -> String? { wanted > level ? "upgrade n3" : nil }
     package func names(withPrefix prefix: [UInt8], in slot: Slot, after: [UInt8]?, countMax: Int) -> NamePage {
         NamePage(names: [], next: nil)
     }

@@ -73,7 +73,7 @@ final class PeerMessageTests: XCTestCase {
             .keepAlive, .configurationDigests([1, 2, 3]), .configurations([news]),
             .append([Append(shard: slot.shard, epoch: 3, previous: version, entry: set, commit: version, stable: version)]),
             .memberState(MemberState(shard: slot.shard, epoch: 3, isComplete: true, isSealed: false, position: version)),
-            .foundingPlan(FoundingPlan(founder: member, records: [], olderNodes: [member.node], replicas: 3, targetsDigest: 7)),
+            .foundingPlan(FoundingPlan(founder: member, records: [], replicas: 3, targetsDigest: 7)),
             .cache(.usage([PoolUsage(database: nil), PoolUsage(database: 0)])), .cache(.accessRequest([slot])),
             .cache(.accesses([KeyAccess(slot: slot, part: 3, record: 1 << 40)])),
             .health(HealthProbe(life: 1, sentAt: .zero)), .health(probe),

@@ -4,7 +4,6 @@ import XCTest
 @testable import TorcModel
 @testable import TorcWire
 
-/// What nodes of the release before must still read, and what only today's say.
 final class RespondentTests: XCTestCase {
     private func bytes(_ value: some WireFormat) -> [UInt8] {
         var writer = ByteWriter()
@@ -21,14 +20,7 @@ final class RespondentTests: XCTestCase {
         return Hello(ring: nil, replicas: 3, record: record, dialled: nil, purpose: purpose)
     }
 
-    func test_hello_purposeStandsInTheFeatures() throws {
-        let plain = bytes(try hello(.link))
-        for purpose in [Hello.Purpose.found, .look] {
-            var expected = plain
-            // The highest byte of the features, behind two of the version.
-            expected[9] = purpose.rawValue
-            XCTAssertEqual(bytes(try hello(purpose)), expected)
-        }
+    func test_hello_ofEachPurpose_isReadBack() throws {
         for purpose in [Hello.Purpose.link, .found, .look] {
             var reader = ByteReader(bytes(try hello(purpose)))
             XCTAssertEqual(try reader.read() as Hello, try hello(purpose))

@@ -46,7 +46,7 @@ final class GatewayHub {
     func onMessage(_ message: GatewayMessage, from node: NodeID) {
         switch message {
         case .arrived(let gateways) where !local.isInRing: announced = gateways
-        case .segment(let segment) where segment.source == node && local.features(of: segment.destination).contains(.isGateway):
+        case .segment(let segment) where segment.source == node && local.linkedGateways.contains(segment.destination):
             guard router.unsentBytes(to: segment.destination) < Self.segmentBacklogMax else { return }
             local.send(.gateway(message), to: segment.destination)
         case .records, .arrived, .departed, .segment: break

@@ -3,20 +3,20 @@ import TorcWire
 
 /// Wires links that have a gateway at either end (`GatewayHub`, `Gateway`).
 extension RingNode {
-    func openLink(toGateway record: RingRecord, _ features: PeerFeatures) {
-        links.open(to: record.node, features)
+    func openLink(toGateway record: RingRecord) {
+        links.open(to: record.node, isGateway: true)
         replicatedUsers.onLinkOpened(with: record.node)
         replicatedSettings.send(to: record.node)
         hub.welcome(record.node)
         replicator.onSessionOpened(withGateway: record.member)
-        channels.onLinkOpened(with: record.node, features: .ofGateway)
+        channels.onLinkOpened(with: record.node, isGateway: true)
     }
 
     func openLink(throughTunnelTo gateway: NodeID) {
-        links.open(to: gateway, .ofGateway)
+        links.open(to: gateway, isGateway: true)
         // Also without users: a first message makes the other end notice a new generation.
         send(users.map { .users(.number($0.number)) } ?? .keepAlive, to: gateway)
-        channels.onLinkOpened(with: gateway, features: .ofGateway)
+        channels.onLinkOpened(with: gateway, isGateway: true)
     }
 
     func closeLink(toGateway gateway: NodeID) {
@@ -42,7 +42,7 @@ extension RingNode {
     /// Every table that still mentions a node that is neither in the ring nor linked. For tests of `GatewayHub`'s invariants.
     package var tracesOfStrangers: [String] {
         let tables: [(name: String, nodes: [NodeID])] = [
-            ("levels", levels.knownPeers), ("peers", replicator.peers.known), ("users", replicatedUsers.knownPeers),
+            ("peers", replicator.peers.known), ("users", replicatedUsers.knownPeers),
             ("disks", diskGuard.knownPeers), ("clocks", ownClock.nodes), ("relays", relays.knownPeers),
             ("detours", router.knownPeers), ("channels", channels.nodes),
         ]
@@ -53,12 +53,12 @@ extension RingNode {
 
     // MARK: As a gateway
 
-    func openLinkAsGateway(to record: RingRecord, _ features: PeerFeatures) {
+    func openLinkAsGateway(to record: RingRecord) {
         if let absence = gateway?.fatalAbsence {
             host.note(.warning("the ring is in reach again after \(absence.wholeMilliseconds) ms; starting anew"))
             return end(code: RingNode.startsAnew)
         }
-        links.open(to: record.node, features)
+        links.open(to: record.node, isGateway: false)
         // The node waits for this number before it answers a command about users.
         if let users { send(.users(.number(users.number)), to: record.node) }
         introduceClock(to: record.node)

@@ -64,7 +64,7 @@ final class HealthMonitor {
         let others: [NodeID] = members.filter { $0 != local.me }
         compare(others)
         judge(members)
-        sendProbes(to: others.filter { local.features(of: $0).contains(.healthProbes) })
+        sendProbes(to: others)
     }
 
     private var members: [NodeID] {
@@ -123,13 +123,10 @@ final class HealthMonitor {
         let causes: [Degradation?] = members.map { cause(of: $0, complaints, memberCount: members.count) }
         let broken: [NodeID] = zip(members, causes).filter { $1 != nil || $0 != local.me && replicator.isSilent($0) }.map(\.0)
         let full: [NodeID] = members.filter { replicator.capacity.nodesOutOfSpace.contains($0) && !broken.contains($0) }
-        // A node of 0.2.0 would hand leadership straight back.
-        let maySteer: Bool = members.allSatisfy { !local.isLinked($0) || local.features(of: $0).contains(.healthProbes) }
         // A full node still serves reads and deletes, so the ring gives up the broken ones first.
         let unfit: [NodeID] =
-            [broken + full, broken].first { maySteer && ($0.count * 2 < members.count || local.has(.degradeMajorities)) } ?? []
+            [broken + full, broken].first { $0.count * 2 < members.count || local.has(.degradeMajorities) } ?? []
         var verdict: Fitness.Verdict = Fitness.Verdict()
-        verdict.maySteer = maySteer
         for (node, cause) in zip(members, causes) {
             if unfit.contains(node), cause != nil || full.contains(node) { verdict.degraded.insert(node) }
             peers[node]?.probation.note(isUnfit: unfit.contains(node), now: local.now)

@@ -203,18 +203,10 @@ extension RingNode {
 
     /// Called by the founder, before the data folder names the ring.
     private func chooseFirstSettings() {
-        var clusterCommands: ClusterCommands = settings.clusterCommands
-        if clusterCommands != .auto, let older = founding?.cofounders(now: now)?.first(where: { $0.level < .six }) {
-            host.note(
-                .warning(
-                    "-cluster-commands does not apply, since \(older.record.node) is of an earlier release: upgrade it, then run "
-                        + "torc RING cluster-commands=\(clusterCommands.rawValue)"))
-            clusterCommands = .auto
-        }
         let layout: DatabaseLayout = (founding?.cofounders(now: now) ?? []).reduce(settings.layout) {
             $0.joined(with: $1.layout) ?? $0
         }
-        replicatedSettings.reset(to: .founding(replicas: settings.replicas, layout, clusterCommands))
+        replicatedSettings.reset(to: .founding(replicas: settings.replicas, layout, settings.clusterCommands))
     }
 
     /// Called on a restart. A crash may have come after the data folder named the ring and before the store had its settings. The

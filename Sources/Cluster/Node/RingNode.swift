@@ -105,18 +105,17 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         self, replicas: settings.replicas, redirectsClients: settings.redirectsClients
     ) { [unowned self] in onSettingsChanged(isAdopted: $0) }
     private(set) lazy var replicatedUsers: ReplicatedUsers = ReplicatedUsers(
-        self, records: adapter, levels: levels, silenceMax: settings.replication.failoverAfter
+        self, records: adapter, silenceMax: settings.replication.failoverAfter
     ) { [unowned self] isLate in
         if isInRing { isRingDirty = true }
         onUsers(isLate)
     }
-    private(set) lazy var levels: LevelGate = LevelGate(self, settings: replicatedSettings)
     package private(set) lazy var history: HistoryKeeper = HistoryKeeper(
-        self, records: adapter, settings: replicatedSettings, levels: levels)
+        self, records: adapter, settings: replicatedSettings)
     package private(set) lazy var settingsEditor: SettingsEditor = SettingsEditor(
-        self, settings: replicatedSettings, levels: levels, history: history, whenDelivered: channels.whenAcknowledged)
+        self, settings: replicatedSettings, history: history, whenDelivered: channels.whenAcknowledged)
     private(set) lazy var parameterOffer: ParameterOffer = ParameterOffer(
-        settings.parameters, of: self, settings: replicatedSettings, levels: levels, history: history, editor: settingsEditor)
+        settings.parameters, of: self, settings: replicatedSettings, history: history, editor: settingsEditor)
     package private(set) lazy var surveys: Surveys = Surveys(self)
     package private(set) lazy var dryRun: DryRun = DryRun(
         self, directory: adapter, surveys: surveys, settings: replicatedSettings, editor: settingsEditor)
@@ -172,8 +171,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         channels.mayLead = !settings.isGateway
         channels.changes.onWanted = { [unowned self] in service.keyEvents.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
-        service.obstacle = { [levels] in levels.obstacle(toUsing: $0) }
-        service.obstacleToNewRequests = { [levels] in levels.obstacle(to: .six) }
         replicator.confirmations.setClock { [unowned host] in host.readClock() }
         replicator.notice = { [unowned host] in host.note($0) }
         replicator.isLost = { [unowned self] in isLost($0) }
@@ -242,7 +239,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         evictTheLongDead()
         history.onTick(isServing: phase.isActive || phase == .leaving, isReady: phase == .ready)
         parameterOffer.onTick()
-        history.recordUsedLevel()
         replicatedUsers.onTick()
         repair.completeFinished()
         surveys.onTick()
@@ -284,7 +280,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         replicator.confirmations.usesLeases =
             sharedSettings?.parameters.value(of: .readLeases) == 1 || settings.replication.alwaysUsesLeases
         service.layout = layout
-        service.usesLevelSix = sharedSettings?.level ?? .one >= .six || settings.serving.alwaysUsesLevelSix
         service.parameters = sharedSettings?.parameters ?? Parameters()
         if settings.serving.alwaysAsync == nil {
             service.earlyAnswers.asyncDatabases = AsyncDatabases(service.parameters, in: layout)

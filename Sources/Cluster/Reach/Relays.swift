@@ -26,7 +26,7 @@ final class Relays {
     private static let forwardingBacklogMax: Int = Limits.peerOutputBytesMax / 4 * 3
 
     /// Direct links to relayed peers that have completed their handshake, but on which nothing has been heard yet.
-    private var standbys: NodeTable<(record: RingRecord, features: PeerFeatures)> = NodeTable()
+    private var standbys: NodeTable<(record: RingRecord, isGateway: Bool)> = NodeTable()
     private var offers: RelayOffers
     private unowned let local: any LinkEndpoint
     private unowned let host: any NodeHost
@@ -51,9 +51,9 @@ final class Relays {
 
     // MARK: Direct links
 
-    func onDirectLinkOpened(with record: RingRecord, _ features: PeerFeatures) {
-        guard stream(to: record.node) != nil else { return local.openLink(with: record, features: features) }
-        standbys[record.node] = (record, features)
+    func onDirectLinkOpened(with record: RingRecord, isGateway: Bool) {
+        guard stream(to: record.node) != nil else { return local.openLink(with: record, isGateway: isGateway) }
+        standbys[record.node] = (record, isGateway)
     }
 
     func onDirectLinkClosed(with node: NodeID) {
@@ -116,12 +116,12 @@ final class Relays {
         guard local.isInRing, message.source != neighbour, message.source != local.me else { return }
         switch message.body {
         case .offer(let hello): onOffer(message, hello, through: neighbour)
-        case .accept(let ring, let record, let features):
+        case .accept(let ring, let record):
             guard let offer = offers.made[message.source], offer.link == message.link, record.node == message.source,
                 local.now.since(offer.since) < RelayOffers.lifetime, isQuiet(record.node),
-                local.objection(to: ring, of: record, features) == nil
+                local.objection(to: ring, of: record) == nil
             else { return }
-            openRelayedLink(message.link, to: record, features, through: neighbour)
+            openRelayedLink(message.link, to: record, isGateway: false, through: neighbour)
         case .data(let sequence, let isLast, let bytes):
             if sequence == 0 { openAcceptedLink(message, through: neighbour) }
             guard let link = link(of: message, through: neighbour) else {
@@ -151,11 +151,11 @@ final class Relays {
         guard !reach.hasJustResumed(now: local.now) else { return }
         // Of two offers that cross, that of the lower id goes on.
         guard offers.made[node] == nil || node < local.me,
-            case .accepted(let ring, _, let record, let features) = local.judge(hello)
+            case .accepted(let ring, _, let record) = local.judge(hello)
         else { return }
         offers.made[node] = nil
         offers.accepted[node] = RelayOffers.Accepted(link: message.link, hello: hello, since: local.now)
-        host.send(.relay(message.reply(.accept(ring, record, features))), to: relay)
+        host.send(.relay(message.reply(.accept(ring, record))), to: relay)
     }
 
     /// The offer is judged again, since another process may have introduced itself under that id in the meantime.
@@ -163,7 +163,7 @@ final class Relays {
         guard let offer = offers.accepted[message.source], offer.link == message.link,
             local.now.since(offer.since) < RelayOffers.lifetime, case .accepted = local.judge(offer.hello)
         else { return }
-        openRelayedLink(offer.link, to: offer.hello.record, offer.hello.features, through: relay)
+        openRelayedLink(offer.link, to: offer.hello.record, isGateway: offer.hello.isGateway, through: relay)
     }
 
     private func link(of message: RelayMessage, through relay: NodeID) -> RelayedStream? {
@@ -181,7 +181,7 @@ final class Relays {
 
     // MARK: Opening and closing
 
-    private func openRelayedLink(_ id: UInt64, to record: RingRecord, _ features: PeerFeatures, through relay: NodeID) {
+    private func openRelayedLink(_ id: UInt64, to record: RingRecord, isGateway: Bool, through relay: NodeID) {
         let node: NodeID = record.node
         assert(relay != node)
         host.dropLink(to: node)
@@ -190,7 +190,7 @@ final class Relays {
         router.open(RelayedStream(from: local.me, to: node, in: .pieces, generation: id, routes: [relay], now: local.now))
         local.note(.warning("the link to \(node) is broken; its traffic goes through \(relay)"))
         router.send(.keepAlive, to: node)
-        local.openLink(with: record, features: features)
+        local.openLink(with: record, isGateway: isGateway)
     }
 
     /// Ends a relayed link. Its standby takes over, if it has one.
@@ -200,7 +200,7 @@ final class Relays {
             return local.note(.info("the link to \(link.peer) through \(link.routes[0]) ended"))
         }
         local.note(.info("the link to \(link.peer) is direct again"))
-        local.openLink(with: standby.record, features: standby.features)
+        local.openLink(with: standby.record, isGateway: standby.isGateway)
     }
 
     func onLinkClosed(with relay: NodeID) {

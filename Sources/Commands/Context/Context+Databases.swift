@@ -27,11 +27,6 @@ extension Context {
         if draft.scope == .allSlots { draft.changedBytesMax = Limits.relocationBytesMax + Limits.relocationBytesMax / 4 }
     }
 
-    /// A leader of 0.2.0 lists only the keys of the sharded database 0 for a cross-slot transaction.
-    package func requireListing(of database: Database) throws(RedisFault) {
-        if draft.scope == .allSlots, database != .zero { try require(.six, for: "'\(name)' beside other databases") }
-    }
-
     /// The lowest slot from that index on that may have keys of the database with a prefix.
     package func slot(of database: Database, withPrefix prefix: [UInt8], from start: Int) -> Slot? {
         guard let only = draft.spansRing ? database.slot ?? Slot(ofKeysWithPrefix: prefix) : draft.slot else {
@@ -44,7 +39,6 @@ extension Context {
     package func forEachPage(
         of database: Database, withPrefix prefix: [UInt8], _ body: ([[UInt8]], Slot) throws(RedisFault) -> Void
     ) throws(RedisFault) {
-        try requireListing(of: database)
         guard (view as? CrossSlotView)?.scanner.listAll(of: database, withPrefix: prefix) != false else { return }
         var (next, after): (Slot?, [UInt8]?) = (slot(of: database, withPrefix: prefix, from: 0), nil)
         while let slot = next, let view {

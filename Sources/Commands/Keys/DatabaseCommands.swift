@@ -30,7 +30,6 @@ enum DatabaseCommands {
         let (one, other): (Database, Database) = try (context.enter(first), context.enter(second))
         if let scanner = (context.view as? CrossSlotView)?.scanner {
             // Both databases wait while their keys are fetched, so too many are refused before that.
-            for database in [one, other] { try context.requireListing(of: database) }
             let sizes: [UInt64] = [one, other].compactMap { scanner.census(of: $0)?.bytes }
             guard sizes.count == 2 else { return context.reply.ok() }
             guard sizes[0] &+ sizes[1] <= Limits.relocationBytesMax else { throw RedisFault(.relocationTooLarge) }

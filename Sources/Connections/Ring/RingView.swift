@@ -76,10 +76,6 @@ package protocol RingView: AnyObject {
     func killLongScripts() -> Int
     /// Why the database takes no more data, as far as this node has heard.
     func memoryRefusal(in database: Database) -> String?
-    /// Names the nodes to upgrade before data of that level may be stored. If there are none, the ring records the level.
-    func obstacle(toUsing level: FeatureLevel) -> String?
-    /// True if some member may run 0.2.0.
-    var mayHaveOlderNodes: Bool { get }
     /// Records a FLUSHDB, FLUSHALL or SWAPDB in the log and in the ring's history.
     func noteFlush(_ command: String, at time: Timestamp, user: String, address: String)
     /// Nil unless the ring's shards are wide.

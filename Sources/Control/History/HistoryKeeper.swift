@@ -17,11 +17,10 @@ package final class HistoryKeeper {
     private unowned let local: any LocalNode
     private let records: any SystemRecords
     private let settings: ReplicatedSettings
-    private let levels: LevelGate
     package let flushes: FlushLog
 
-    package init(_ local: any LocalNode, records: any SystemRecords, settings: ReplicatedSettings, levels: LevelGate) {
-        (self.local, self.records, self.settings, self.levels) = (local, records, settings, levels)
+    package init(_ local: any LocalNode, records: any SystemRecords, settings: ReplicatedSettings) {
+        (self.local, self.records, self.settings) = (local, records, settings)
         flushes = FlushLog(local, records: records)
     }
 
@@ -49,12 +48,6 @@ package final class HistoryKeeper {
         guard isReady, records.leads(RingHistory.slot) else { return }
         let replicas: Int = settings.replicas
         write([(.replicas(replicas), "each key has \(replicas) \(replicas == 1 ? "copy" : "copies")")] + changes(since: .init()))
-    }
-
-    /// Every tick. A node of an earlier release that joined later could not copy what has been written.
-    package func recordUsedLevel() {
-        guard let level = levels.nextLevelToRecord() else { return }
-        write([(.level(level), "the ring uses feature level \(level.rawValue): earlier releases cannot join any more")])
     }
 
     private func write(_ changes: [(RingHistory.Change, String)]) {
@@ -196,7 +189,7 @@ extension RingHistory.State {
         case .replicas: settings != nil
         case .pin(let pin): settings?.pins.contains(pin) == true
         case .parameter(let parameter): settings?.parameters.contains(parameter) == true
-        case .level(let level): settings?.level ?? .one >= level
+        case .obsolete: true
         case .automaticSharding: settings?.layout == .auto
         case .leaderRules(let rules): settings?.leaderRules == rules
         }

@@ -23,7 +23,6 @@ package final class ReplicatedSettings {
 
     /// How many nodes are to keep each key.
     package var replicas: Int { current?.replicas ?? defaultReplicas }
-    package var level: FeatureLevel { current?.level ?? .one }
     package var placementRules: PlacementRules { PlacementRules(current) ?? PlacementRules(replicas: replicas) }
     package var report: AdministrationAnswer { .told(.settings(current ?? RingSettings(number: 0, replicas: replicas))) }
 

@@ -5,16 +5,15 @@ import TorcModel
 package final class SettingsEditor {
     private unowned let local: any LocalNode
     private let settings: ReplicatedSettings
-    private let levels: LevelGate
     private let keeper: HistoryKeeper
     private let whenDelivered: (@escaping () -> Void) -> Void
 
     /// - Parameter whenDelivered: calls back once the peers have received everything that was sent so far.
     package init(
-        _ local: any LocalNode, settings: ReplicatedSettings, levels: LevelGate, history: HistoryKeeper,
+        _ local: any LocalNode, settings: ReplicatedSettings, history: HistoryKeeper,
         whenDelivered: @escaping (@escaping () -> Void) -> Void
     ) {
-        (self.local, self.settings, self.levels, keeper, self.whenDelivered) = (local, settings, levels, history, whenDelivered)
+        (self.local, self.settings, keeper, self.whenDelivered) = (local, settings, history, whenDelivered)
     }
 
     private var replicas: Int { settings.replicas }
@@ -60,7 +59,6 @@ package final class SettingsEditor {
     /// Checks it against this node's view of the ring.
     private func check(_ change: SettingsChange) throws(RefusedChange) {
         guard local.isInRing else { throw RefusedChange(reason: "this node is in no ring yet") }
-        if let obstacle = levels.obstacle(to: change.level) { throw RefusedChange(reason: "\(obstacle); nothing was changed") }
         switch change {
         case .replicas(let wanted, let whenPossible):
             guard !whenPossible, wanted > replicas, let shortfall = shortfall(for: wanted) else { return }

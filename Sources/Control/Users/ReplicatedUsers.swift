@@ -42,16 +42,15 @@ package final class ReplicatedUsers {
 
     private unowned let local: any LocalNode
     private let records: any SystemRecords
-    private let levels: LevelGate
     private let silenceMax: Duration
     private let onChange: (_ isLate: Bool) -> Void
 
     /// - Parameter silenceMax: a peer that is silent for this long is not waited for.
     package init(
-        _ local: any LocalNode, records: any SystemRecords, levels: LevelGate, silenceMax: Duration,
+        _ local: any LocalNode, records: any SystemRecords, silenceMax: Duration,
         onChange: @escaping (_ isLate: Bool) -> Void
     ) {
-        (self.local, self.records, self.levels, self.silenceMax, self.onChange) = (local, records, levels, silenceMax, onChange)
+        (self.local, self.records, self.silenceMax, self.onChange) = (local, records, silenceMax, onChange)
     }
 
     /// Starts over with what the disk holds. Only before the node enters a ring.
@@ -200,5 +199,12 @@ package final class ReplicatedUsers {
     }
 
     /// The first users need every member: one that is away would keep letting everybody in.
-    private var obstacle: String? { latest == nil ? levels.obstacle(to: .oldestPeer, orAway: true) : nil }
+    private var obstacle: String? {
+        guard latest == nil else { return nil }
+        let members: [NodeID] = local.ring.records.filter { $0.status != .down && $0.status != .gone }.map(\.node)
+        let away: [NodeID] = members.filter { $0 != local.me && !local.isLinked($0) }
+        guard !away.isEmpty else { return nil }
+        let (verb, object): (String, String) = away.count == 1 ? ("is", "it") : ("are", "them")
+        return "\(away.map(\.text).joined(separator: ", ")) \(verb) away: start or forget \(object) first"
+    }
 }

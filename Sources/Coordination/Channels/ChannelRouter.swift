@@ -121,13 +121,13 @@ package final class ChannelRouter {
 
     // MARK: Inputs
 
-    package func onLinkOpened(with node: NodeID, features: PeerFeatures = .own) {
+    package func onLinkOpened(with node: NodeID, isGateway: Bool = false) {
         defer {
             updateIsMonitored()
             changes.onLinkChanged(isLossOfLeader: false)
         }
         let peer = ChannelPeer(node, outbox)
-        peer.mayLead = !features.contains(.isGateway)
+        peer.mayLead = !isGateway
         peers[node]?.close()
         peers[node] = peer
         if has(.forgetSubscriptions) { return }

@@ -38,7 +38,7 @@ extension Coordinator {
     @inline(__always)
     private func append(_ request: RequestView, token: UInt64, to sent: SentRequests, epoch: Epoch) {
         let address: RequestRun.Address = RequestRun.Address(number: inFlight.next, epoch: epoch, lane: Lane(ofToken: token))
-        inFlight.append(sent.run.append(request, address, usesLevelSix: service.usesLevelSix), in: sent, token: token)
+        inFlight.append(sent.run.append(request, address), in: sent, token: token)
     }
 
     /// Batches a write for a shard that this node leads, so that it can share a log entry. A lone node without a disk answers at once.

@@ -35,8 +35,6 @@ package final class CrossSlotRun {
         let changesMax: Int
         package var notesEvents: Bool = false
         package var notesAccesses: Bool = false
-        /// Names the nodes to upgrade, if any.
-        package var obstacleToLevelSix: String?
         /// For the simulator's defect: a guess counts once all slots that it names are reserved.
         package var trustsGuesses: Bool = false
 
@@ -170,7 +168,7 @@ package final class CrossSlotRun {
             let database: Database = procedure.database
             keys += runner.declaredKeys(of: procedure, in: settings.layout)
             keys += procedure.expectations.map { (database.key(of: $0.key), database) }
-            for (item, position) in zip(procedure.expectations, procedure.watchedAt) where isSendable(item) {
+            for (item, position) in zip(procedure.expectations, procedure.watchedAt) {
                 let since: Version = if case .version(let version) = item.write.condition { version } else { position }
                 view.miss(in: database.slot(of: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: since)) }
             }
@@ -185,16 +183,11 @@ package final class CrossSlotRun {
         return needMisses()
     }
 
-    /// A leader of 0.2.0 takes no name for a WATCH that is longer than a key.
-    private func isSendable(_ item: KeyedWrite) -> Bool {
-        item.key.count <= Limits.keyBytesMax || settings.obstacleToLevelSix == nil
-    }
-
     private func compute(_ operation: Operation, in slot: Slot, with runner: any ProcedureRunner) -> WriteAnswer {
         let anchor: Slot = operation.database.slot ?? slot
         view.draft.reanchor(at: anchor)
         // The draft finds these by their names alone.
-        func isKey(_ item: KeyedWrite) -> Bool { Database(of: item.key, in: anchor) == operation.database && isSendable(item) }
+        func isKey(_ item: KeyedWrite) -> Bool { Database(of: item.key, in: anchor) == operation.database }
         var batch: Batch = Batch(draft: view.draft)
         guard case .procedure(let procedure) = operation else {
             guard case .batch(let items) = operation, items.allSatisfy(isKey) else { return .refused(.otherSlot) }

@@ -133,7 +133,7 @@ package final class CrossSlotScanner {
         var changed: [DraftEntry] = []
         draft.forEachChanged { if $0.database == database { changed.append($0) } }
         let present: Int = changed.count(where: \.isThere)
-        if view.obstacle(to: .six) != nil || firstUnlisted(from: indices.lowerBound, withPrefix: prefix) >= indices.upperBound {
+        if firstUnlisted(from: indices.lowerBound, withPrefix: prefix) >= indices.upperBound {
             guard list(prefix, in: indices), let listing = listings[prefix] else { return 0 }
             return listing.keyCount + present - changed.count(where: listing.contains)
         }

@@ -212,7 +212,6 @@ package final class CrossSlotView: SlotView {
     package var isOfCopy: Bool { false }
     package var isTurnLong: Bool { false }
     package func allowUnloggedReply() {}
-    package func obstacle(to level: FeatureLevel) -> String? { level >= .six ? settings.obstacleToLevelSix : nil }
 
     /// False, so that every command that needs room asks for it.
     package var hasRoom: Bool { false }
@@ -232,7 +231,7 @@ package final class CrossSlotView: SlotView {
 
     /// Leaders count the use of a key when it is fetched, except of those that `body` is the first to read.
     package func inspecting<Result, Failure: Error>(_ body: () throws(Failure) -> Result) throws(Failure) -> Result {
-        isInspecting = settings.obstacleToLevelSix == nil
+        isInspecting = true
         defer { isInspecting = false }
         return try body()
     }

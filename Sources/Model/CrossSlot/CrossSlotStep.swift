@@ -6,7 +6,7 @@ package enum CrossSlotStep: Equatable, Sendable {
     /// Reserves the slot unless the fetch has a ticket, and answers with `SlotAnswer.fetched`.
     case fetch(SlotFetch)
     /// Keeps all reservations of the transaction at this node alive.
-    /// - Parameter isLong: whether the requests that wait for them are kept alive too. Nodes below level six know only `true`.
+    /// - Parameter isLong: whether the requests that wait for them are kept alive too.
     case renew(TransactionID, isLong: Bool)
     /// Ends the reservation of a slot that was only read. Succeeds if it was still held, once the leader is confirmed.
     case validate(Version)

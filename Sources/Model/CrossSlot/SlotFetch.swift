@@ -40,8 +40,6 @@ package struct SlotFetch: Equatable, Sendable {
     /// Where the walk has stopped before.
     package var after: [UInt8]?
 
-    // The rest, a census and the keys of other databases than 0 need `FeatureLevel.six`.
-
     /// True if the transaction only reads, so that other readers may share its locks.
     package var isShared: Bool = false
     /// True if it wants all keys of the slot.

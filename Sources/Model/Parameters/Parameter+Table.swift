@@ -17,41 +17,41 @@ extension Parameter {
         package var text: String { spec.text }
 
         /// True for the settings that predate parameters. They are encoded in fields of their own, where 0 also stands for unset.
-        package var hasOwnField: Bool { spec.level < .five }
+        package var hasOwnField: Bool { self == .keyEvents || self == .readLeases }
 
         package var spec: Spec {
             switch self {
-            case .keyEvents: Spec("notify-keyspace-events", .eventClasses, 0, .ring, .two, "which keyspace events are published")
-            case .readLeases: Spec("read-leases", .boolean, 0, .ring, .three, "whether leaders answer reads under a lease")
-            case .maxmemory: Spec("maxmemory", .bytes, 0, .ringAndDatabase, .five, "the limit for all databases together")
-            case .policy: Spec("maxmemory-policy", .policy, 0, .ringAndDatabase, .five, "what is evicted, such as allkeys-lru")
-            case .samples: Spec("maxmemory-samples", .integer(1...64), 5, .ring, .five, "keys sampled for each eviction")
-            case .lfuLogFactor: Spec("lfu-log-factor", .count32, 10, .ring, .five, "how slowly LFU counters rise")
-            case .lfuDecayTime: Spec("lfu-decay-time", .count32, 1, .ring, .five, "idle minutes before an LFU counter falls")
+            case .keyEvents: Spec("notify-keyspace-events", .eventClasses, 0, .ring, "which keyspace events are published")
+            case .readLeases: Spec("read-leases", .boolean, 0, .ring, "whether leaders answer reads under a lease")
+            case .maxmemory: Spec("maxmemory", .bytes, 0, .ringAndDatabase, "the limit for all databases together")
+            case .policy: Spec("maxmemory-policy", .policy, 0, .ringAndDatabase, "what is evicted, such as allkeys-lru")
+            case .samples: Spec("maxmemory-samples", .integer(1...64), 5, .ring, "keys sampled for each eviction")
+            case .lfuLogFactor: Spec("lfu-log-factor", .count32, 10, .ring, "how slowly LFU counters rise")
+            case .lfuDecayTime: Spec("lfu-decay-time", .count32, 1, .ring, "idle minutes before an LFU counter falls")
             case .scriptTimeLimit:
-                Spec("script-time-limit", .integer(1...3_600_000), 60_000, .ring, .five, "in milliseconds", jsonSuffix: "_ms")
-            case .durability: Spec("durability", .durability, 0, .database, .five, "when a write is acknowledged")
-            case .idleTimeout: Spec("timeout", .count32, 0, .ring, .five, "seconds before an idle Redis connection is closed")
-            case .keepAlive: Spec("tcp-keepalive", .count32, 60, .ring, .five, "seconds before a silent Redis client is probed")
-            case .clusterCommands: Spec("cluster-commands", .clusterCommands, 0, .ring, .six, "which clients may use CLUSTER")
+                Spec("script-time-limit", .integer(1...3_600_000), 60_000, .ring, "in milliseconds", jsonSuffix: "_ms")
+            case .durability: Spec("durability", .durability, 0, .database, "when a write is acknowledged")
+            case .idleTimeout: Spec("timeout", .count32, 0, .ring, "seconds before an idle Redis connection is closed")
+            case .keepAlive: Spec("tcp-keepalive", .count32, 60, .ring, "seconds before a silent Redis client is probed")
+            case .clusterCommands: Spec("cluster-commands", .clusterCommands, 0, .ring, "which clients may use CLUSTER")
             case .slowLogThreshold:
-                Spec("slowlog-log-slower-than", .integer(-1...Int64.max), 10_000, .ringOrMemory, .six, "in microseconds")
-            case .slowLogLength: Spec("slowlog-max-len", .count64, 128, .ringOrMemory, .six, "SLOWLOG entries per node")
-            case .latencyThreshold: Spec("latency-monitor-threshold", .count64, 0, .ringOrMemory, .six, "in milliseconds")
-            case .aclLogLength: Spec("acllog-max-len", .count64, 128, .ringOrMemory, .six, "ACL LOG entries per node")
-            case .trackedKeysMax: Spec("tracking-table-max-keys", .count64, 1_000_000, .ringOrMemory, .six, "keys per node")
-            case .pipelineOrder: Spec("pipeline-order", .pipelineOrder, 0, .ring, .six, "which commands keep their order")
-            case .standby: Spec("standby", .standby, 0, .ring, .six, "whether the ring refuses writes; torc STANDBY sets it")
+                Spec("slowlog-log-slower-than", .integer(-1...Int64.max), 10_000, .ringOrMemory, "in microseconds")
+            case .slowLogLength: Spec("slowlog-max-len", .count64, 128, .ringOrMemory, "SLOWLOG entries per node")
+            case .latencyThreshold: Spec("latency-monitor-threshold", .count64, 0, .ringOrMemory, "in milliseconds")
+            case .aclLogLength: Spec("acllog-max-len", .count64, 128, .ringOrMemory, "ACL LOG entries per node")
+            case .trackedKeysMax: Spec("tracking-table-max-keys", .count64, 1_000_000, .ringOrMemory, "keys per node")
+            case .pipelineOrder: Spec("pipeline-order", .pipelineOrder, 0, .ring, "which commands keep their order")
+            case .standby: Spec("standby", .standby, 0, .ring, "whether the ring refuses writes; torc STANDBY sets it")
             }
         }
     }
 
     // These two are fields of `RingSettings`, because placement needs them before the ring can store a parameter.
     package static let replicas: Spec = Spec(
-        "replicas", .integer(1...Int64(RingSettings.replicasMax)), 3, .founding, .two,
+        "replicas", .integer(1...Int64(RingSettings.replicasMax)), 3, .founding,
         "copies of each key in a new ring; torc REPLICAS changes it")
     package static let layout: Spec = Spec(
-        "db0", .choice(DatabaseLayout.choices.map(\.rawValue)), 0, .founding, .four,
+        "db0", .choice(DatabaseLayout.choices.map(\.rawValue)), 0, .founding,
         "where a new ring keeps database 0: in all slots, so that it can grow, or in one slot")
 
     package enum Scope: Sendable {
@@ -70,17 +70,15 @@ extension Parameter {
         package let type: ParameterType
         package let defaultValue: UInt64
         package let scope: Scope
-        /// A node below this level could not decode the setting.
-        package let level: FeatureLevel
         package let help: String
         private let jsonSuffix: String
 
         fileprivate init(
-            _ text: String, _ type: ParameterType, _ defaultValue: UInt64, _ scope: Scope, _ level: FeatureLevel, _ help: String,
+            _ text: String, _ type: ParameterType, _ defaultValue: UInt64, _ scope: Scope, _ help: String,
             jsonSuffix: String = ""
         ) {
             (self.text, self.type, self.defaultValue, self.scope) = (text, type, defaultValue, scope)
-            (self.level, self.help, self.jsonSuffix) = (level, help, jsonSuffix)
+            (self.help, self.jsonSuffix) = (help, jsonSuffix)
         }
 
         package var jsonField: String { String(text.map { $0 == "-" ? "_" : $0 }) + jsonSuffix }

@@ -37,7 +37,7 @@ extension Parameter: WireFormat {
     static let wireBytesMin: Int = 4
 
     package func write(to writer: inout ByteWriter) {
-        assert(!key.name.hasOwnField, "earlier releases could not decode it")
+        assert(!key.name.hasOwnField, "it has a field of its own")
         writer.write(key.name.rawValue)
         writer.write(key.database != nil)
         writer.write(key.database ?? 0)

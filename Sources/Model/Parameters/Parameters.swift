@@ -51,9 +51,6 @@ package struct Parameters: Equatable, Sendable {
     /// True if setting `parameter` would change nothing.
     package func contains(_ parameter: Parameter) -> Bool { Parameter(parameter.key, self[parameter.key]) == parameter }
 
-    /// The level that a ring needs to store all of them.
-    package var level: FeatureLevel { assigned.map(\.key.name.spec.level).max() ?? .five }
-
     /// The numbers of the databases that have settings of their own, ascending.
     package var configuredDatabases: [UInt8] { Set(assigned.compactMap(\.key.database)).sorted() }
 

@@ -20,8 +20,8 @@ package struct RingHistory: Equatable, Sendable {
         case pin(RingSettings.Pin)
         /// A parameter's value from then on.
         case parameter(Parameter)
-        /// The ring has used what needs this level, so nodes below it are kept out from then on.
-        case level(FeatureLevel)
+        /// Changes nothing. Stored histories have it where releases up to 0.3.0 recorded a feature level.
+        case obsolete
         /// Shards split and merge from then on.
         case automaticSharding
         /// The leading zone and the drained nodes from then on.
@@ -62,21 +62,10 @@ package struct RingHistory: Equatable, Sendable {
                 var pins: [RingSettings.Pin] = settings?.pins.filter { $0.slot != pin.slot } ?? []
                 if !pin.nodes.isEmpty { pins.insert(pin, at: pins.firstIndex { $0.slot > pin.slot } ?? pins.count) }
                 settings?.pins = pins
-            case .parameter(let parameter):
-                let level: FeatureLevel = max(parameter.key.name.spec.level, settings?.level ?? .two)
-                settings?.level = level
-                settings?.parameters.set(parameter)
-            case .level(let used):
-                let level: FeatureLevel = max(used, settings?.level ?? .two)
-                settings?.level = level
-            case .automaticSharding:
-                let level: FeatureLevel = max(SettingsChange.automaticSharding.level, settings?.level ?? .two)
-                settings?.level = level
-                settings?.layout = .auto
-            case .leaderRules(let rules):
-                let level: FeatureLevel = max(SettingsChange.leaderZone(rules.zone).level, settings?.level ?? .two)
-                settings?.level = level
-                settings?.leaderRules = rules
+            case .parameter(let parameter): settings?.parameters.set(parameter)
+            case .obsolete: break
+            case .automaticSharding: settings?.layout = .auto
+            case .leaderRules(let rules): settings?.leaderRules = rules
             }
             settings?.number = item.number
         }
@@ -197,9 +186,9 @@ extension RingHistory.Item: WireFormat {
         case .parameter(let parameter):
             writer.write(UInt8(6))
             writer.write(parameter)
-        case .level(let level):
+        case .obsolete:
             writer.write(UInt8(7))
-            writer.write(level.rawValue)
+            writer.write(UInt8(0))
         case .automaticSharding: writer.write(UInt8(8))
         case .leaderRules(let rules):
             writer.write(UInt8(9))
@@ -220,7 +209,9 @@ extension RingHistory.Item: WireFormat {
         case 4: change = .parameter(Parameter(.init(.keyEvents), UInt64(try reader.readUInt16())))
         case 5: change = .parameter(Parameter(.init(.readLeases), try reader.readUInt8() != 0 ? 1 : 0))
         case 6: change = .parameter(try reader.read())
-        case 7: change = .level(FeatureLevel(rawValue: try reader.readUInt8()))
+        case 7:
+            _ = try reader.readUInt8()
+            change = .obsolete
         case 8: change = .automaticSharding
         case 9: change = .leaderRules(try reader.read())
         default: throw .invalid("change")

@@ -26,34 +26,22 @@ package struct RingSettings: Equatable, Sendable {
     package internal(set) var replicas: Int
     /// By slot, each once.
     package internal(set) var pins: [Pin]
-    /// The highest level that any change has needed. It never falls, and nodes below it are not let in.
-    package internal(set) var level: FeatureLevel = .two
     package internal(set) var layout: DatabaseLayout = .sharded
     package internal(set) var parameters: Parameters = Parameters()
     package internal(set) var leaderRules: LeaderRules = LeaderRules()
 
-    /// The first settings of a ring with database 0 in one slot.
-    package static func foundingSingle(replicas: Int) -> RingSettings {
-        var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
-        (settings.level, settings.layout) = (.four, .single)
-        return settings
-    }
-
     /// The first settings of a new ring. Nil if both choices are the defaults: that ring has none until its history begins.
     package static func founding(replicas: Int, _ layout: DatabaseLayout, _ clusterCommands: ClusterCommands) -> RingSettings? {
-        guard clusterCommands != .auto || layout.hasWideShards else {
-            return layout == .single ? foundingSingle(replicas: replicas) : nil
-        }
+        guard clusterCommands != .auto || layout != .sharded else { return nil }
         var settings: RingSettings = RingSettings(number: 1, replicas: replicas)
-        (settings.level, settings.layout) = (.six, layout)
+        settings.layout = layout
         guard clusterCommands != .auto else { return settings }
         settings.parameters.set(Parameter(.init(.clusterCommands), clusterCommands.number))
         return settings
     }
 
-    /// True if an operator has changed something. The founding takes change 1. In a ring with a shard for each slot, it also takes
-    /// change 2 where it made settings itself, and the first use of level five takes another.
-    package var areChanged: Bool { number > (layout.hasWideShards ? 1 : (layout == .single ? 2 : 1) + (level >= .five ? 1 : 0)) }
+    /// True if something has changed since the founding, which takes change 1.
+    package var areChanged: Bool { number > 1 }
 
     package init(number: UInt64, replicas: Int, pins: [Pin] = []) {
         self.number = number
@@ -67,18 +55,15 @@ package struct RingSettings: Equatable, Sendable {
         number = try reader.readUInt64()
         replicas = Int(try reader.readUInt8())
         pins = try reader.readArray(elementBytesMin: Pin.wireBytesMin)
+        // Settings that were stored by a release up to 0.3.0 may end before any of the following fields.
         let keyEvents: UInt16 = reader.isAtEnd ? 0 : try reader.readUInt16()
-        var readLeases: Bool = false
-        if !reader.isAtEnd {
-            level = max(.two, FeatureLevel(rawValue: try reader.readUInt8()))
-            readLeases = try reader.readUInt8() != 0 && level >= .three
-        }
-        if level >= .four, !reader.isAtEnd { layout = DatabaseLayout(code: try reader.readUInt8()) }
-        if level >= .five, !reader.isAtEnd { parameters = try reader.read() }
-        if level >= .six, !reader.isAtEnd { leaderRules = try reader.read() }
+        // The byte before that of the leases is unused.
+        let readLeases: Bool = reader.isAtEnd ? false : try reader.readUInt16() >> 8 != 0
+        if !reader.isAtEnd { layout = DatabaseLayout(code: try reader.readUInt8()) }
+        if !reader.isAtEnd { parameters = try reader.read() }
+        if !reader.isAtEnd { leaderRules = try reader.read() }
         parameters.set(Parameter(.init(.keyEvents), UInt64(keyEvents)))
         parameters.set(Parameter(.init(.readLeases), readLeases ? 1 : 0))
-        // Later releases may write more behind it.
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
     }
@@ -88,20 +73,17 @@ package struct RingSettings: Equatable, Sendable {
         writer.write(number)
         writer.write(UInt8(clamping: replicas))
         writer.write(pins)
-        let keyEvents: UInt16 = UInt16(clamping: parameters.value(of: .keyEvents))
-        if keyEvents != 0 || level > .two { writer.write(keyEvents) }
-        if level > .two {
-            writer.write(level.rawValue)
-            writer.write(UInt8(clamping: parameters.value(of: .readLeases)))
-        }
-        if level >= .four { writer.write(layout.code) }
-        if level >= .five { writer.write(parameters) }
-        if !leaderRules.isEmpty { writer.write(leaderRules) }
+        writer.write(UInt16(clamping: parameters.value(of: .keyEvents)))
+        writer.write(UInt8(0))
+        writer.write(UInt8(clamping: parameters.value(of: .readLeases)))
+        writer.write(layout.code)
+        writer.write(parameters)
+        writer.write(leaderRules)
         return writer.bytes
     }
 }
 
-/// As bytes with their count: whoever knows fewer settings passes over the rest.
+/// As bytes with their count.
 extension RingSettings: WireFormat {
     package func write(to writer: inout ByteWriter) { writer.write(bytes) }
     package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(try reader.readBytes(max: Self.bytesMax)) }

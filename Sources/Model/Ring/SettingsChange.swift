@@ -13,17 +13,6 @@ package enum SettingsChange: Equatable, Sendable {
     /// Changes that `RING` takes as `name=value`, made in one step.
     case several([SettingsChange])
 
-    /// The level that all members must have.
-    package var level: FeatureLevel {
-        switch self {
-        case .replicas: Parameter.replicas.level
-        case .pin: .two
-        case .parameter(let parameter): parameter.key.name.spec.level
-        case .automaticSharding, .leaderZone, .drain: .six
-        case .several(let changes): changes.map(\.level).max() ?? .two
-        }
-    }
-
     /// All of `changes` in one step.
     package init(all changes: [SettingsChange]) { self = changes.count == 1 ? changes[0] : .several(changes) }
 }

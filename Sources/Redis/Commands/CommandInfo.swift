@@ -20,7 +20,6 @@ package final class CommandInfo: Sendable {
     /// How many words with its name; negative: at least as many.
     package let arity: Int
     package let kind: Kind
-    package let level: FeatureLevel
     /// How its replies are merged if its keys are in several slots. Nil: it is never split.
     package let merge: CommandBundle.Merge?
     /// The distance between two of its keys, if keys and their values fill all arguments; otherwise 1.
@@ -62,7 +61,6 @@ package final class CommandInfo: Sendable {
         self.place = place
         name = page.name
         arity = page.arity
-        level = page.level
         isWrite = page.has("write")
         addsData = page.flags.contains("denyoom")
         mayWait = page.flags.contains("blocking")

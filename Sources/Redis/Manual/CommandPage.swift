@@ -16,8 +16,6 @@ package struct CommandPage: Sendable {
     /// The version of Redis that had it first; empty: none has it.
     let since: String
     package let flags: [String]
-    /// What the ring must have before its handler runs. A new command on keys names the level of the release that brings it.
-    let level: FeatureLevel
     package private(set) var group = Group.server
     package let keys: [KeyPositions]
     /// Where clients of Redis Cluster are to send it, and how its answers are put together.
@@ -39,12 +37,11 @@ package struct CommandPage: Sendable {
     init(
         _ name: String, _ arity: Int, _ since: String, flags: String = "", categories: String? = nil, keys: [KeyPositions] = [],
         tips: String = "", cost: String = "O(1)", deprecated: (String, String)? = nil, takes words: String = "",
-        level: FeatureLevel = .oldestPeer, _ summary: String, beneath: [CommandPage] = []
+        _ summary: String, beneath: [CommandPage] = []
     ) {
         self.name = name
         self.arity = arity
         self.since = since
-        self.level = level
         self.flags = flags.split(separator: " ").map(String.init)
         ownCategories = categories
         self.keys = keys

@@ -36,11 +36,6 @@ package struct RedisFault: Error, Equatable, Sendable {
         RedisFault("ERR wrong number of arguments for '\(command)' command")
     }
 
-    /// - Parameter obstacle: names the nodes to upgrade.
-    package static func needsNewerRelease(_ feature: String, _ obstacle: String) -> RedisFault {
-        RedisFault("ERR \(feature) needs a newer release on all nodes: \(obstacle)")
-    }
-
     /// Redis refuses a timeout that would overflow when it is added to the Unix time, which has 41 bits.
     package static func check(timeoutMilliseconds timeout: Int64) throws(RedisFault) {
         guard timeout >= 0 else { throw RedisFault("ERR timeout is negative") }

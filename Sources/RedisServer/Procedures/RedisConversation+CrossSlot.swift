@@ -44,7 +44,7 @@ extension RedisConversation {
     /// MOVE, COPY to another database, or SWAPDB.
     func send(_ command: RESPCommand, as relocation: Relocation) {
         // WAIT goes by the slot that a command is sent to, so that must be one that changes.
-        guard let slot = relocation.places.last?.slot ?? (clients.ring?.mayHaveOlderNodes == true ? nil : relocation.slots.first),
+        guard let slot = relocation.places.last?.slot ?? relocation.slots.first,
             let info = CommandTable.find(command)
         else { return schedule(ClosureJob { $0.swapAmongOlderNodes(relocation) }) }
         send(command, info, acrossSlotsFrom: slot)

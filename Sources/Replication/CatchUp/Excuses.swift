@@ -21,7 +21,7 @@ final class Excuses: ReplicationPart {
     func onTick() {
         guard !capacity.nodesOutOfSpace.isEmpty || !sent.isEmpty else { return }
         sent = sent.filter { capacity.nodesOutOfSpace.contains($0.key) }
-        for node in capacity.nodesOutOfSpace.sorted() where node != me.node && fitness.maySteer {
+        for node in capacity.nodesOutOfSpace.sorted() where node != me.node {
             let excused: [Replica] = replicator.ledReplicas.filter { isExcused(node, in: $0) }
             let (shards, last): ([ShardID], (shards: [ShardID], at: Instant)?) = (excused.map(\.shard), sent[node])
             guard shards != last?.shards ?? [] || !shards.isEmpty && now.since(last?.at ?? .zero) >= Self.interval else {

@@ -36,7 +36,7 @@ package final class FullMember: ReplicationPart {
     }
 
     /// Whether a fetch should wait for an excuse that may be on its way.
-    var awaitsExcuses: Bool { !capacity.hasSpace(me) && fitness.maySteer && now.since(lastSessionAt) < Self.patience }
+    var awaitsExcuses: Bool { !capacity.hasSpace(me) && now.since(lastSessionAt) < Self.patience }
 
     func onSessionOpened() { lastSessionAt = now }
 

@@ -9,8 +9,6 @@ package final class Fitness: ReplicationPart {
         package var degraded: Set<NodeID> = []
         /// The nodes that were degraded or silent too recently to lead.
         package var onProbation: Set<NodeID> = []
-        /// False while a node of 0.2.0 is connected.
-        package var maySteer: Bool = false
 
         package init() {}
     }
@@ -21,7 +19,6 @@ package final class Fitness: ReplicationPart {
     private var verdict: Verdict = Verdict()
     private var degradedSince: [NodeID: Instant] = [:]
 
-    var maySteer: Bool { verdict.maySteer }
     package var isAnyDegraded: Bool { !degradedSince.isEmpty }
     package func isDegraded(_ node: NodeID) -> Bool { isAnyDegraded && degradedSince[node] != nil }
     package func mayLead(_ node: NodeID) -> Bool { !isDegraded(node) && !verdict.onProbation.contains(node) }

@@ -245,7 +245,7 @@ final class Links {
             || hello.record.incarnation > existing.peer?.incarnation ?? 0
     }
 
-    private func install(_ link: PeerLink, with record: RingRecord, features: PeerFeatures) {
+    private func install(_ link: PeerLink, with record: RingRecord, isGateway: Bool) {
         if let old = open[record.node], old !== link {
             open[record.node] = nil
             old.abandon()
@@ -255,7 +255,7 @@ final class Links {
         dialers[record.node]?.hurry()
         // Dialling that seed now would only replace this link.
         for seed in seeds where seed.address == record.address { seed.wasReached = true }
-        owner.linkOpened(with: record, features: features)
+        owner.linkOpened(with: record, isGateway: isGateway)
     }
 
     // MARK: Sending
@@ -314,7 +314,7 @@ extension Links: PeerLinkOwner {
         link.answer(welcome, to: hello.record)
         guard case .accepted = welcome else { return }
         let shouldCheck = shouldCheck(hello)
-        install(link, with: hello.record, features: hello.features)
+        install(link, with: hello.record, isGateway: hello.isGateway)
         if shouldCheck { checks.add(hello.record, at: now) }
     }
 
@@ -322,8 +322,8 @@ extension Links: PeerLinkOwner {
         guard trust.keyring.accepts(link.secret) else { return link.close(fault: "the secret has just changed") }
         let dialer = dialer(of: link)
         switch welcome {
-        case .accepted(let ring, _, let record, let features):
-            if let objection = owner.objection(to: ring, of: record, features) {
+        case .accepted(let ring, _, let record):
+            if let objection = owner.objection(to: ring, of: record) {
                 return link.close(fault: objection)
             }
             dialer?.succeed()
@@ -332,7 +332,7 @@ extension Links: PeerLinkOwner {
                 return link.abandon()
             }
             link.open(with: record)
-            install(link, with: record, features: features)
+            install(link, with: record, isGateway: false)
         case .refused(let reason, let isFinal, let respondent):
             link.abandon()
             if reason == LinkKeys.secretNeeded { dialer?.triesOtherSecret.toggle() }

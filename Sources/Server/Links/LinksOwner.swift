@@ -12,9 +12,8 @@ protocol LinksOwner: AnyObject {
     func hello(to node: NodeID?) -> Hello
     func judge(_ hello: Hello) -> Welcome
     /// Nil: go on. Else why not.
-    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String?
-    /// - Parameter features: what the other side understands.
-    func linkOpened(with record: RingRecord, features: PeerFeatures)
+    func objection(to ring: RingID, of record: RingRecord) -> String?
+    func linkOpened(with record: RingRecord, isGateway: Bool)
     func linkClosed(with node: NodeID)
     /// Nobody accepts connections where the node should be.
     func connectionRefused(by node: NodeID)

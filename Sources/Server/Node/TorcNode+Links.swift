@@ -20,15 +20,15 @@ extension TorcNode: LinksOwner {
         return ringNode.judge(hello)
     }
 
-    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String? {
-        ringNode.objection(to: ring, of: record, features)
+    func objection(to ring: RingID, of record: RingRecord) -> String? {
+        ringNode.objection(to: ring, of: record)
     }
 
-    func linkOpened(with record: RingRecord, features: PeerFeatures) {
+    func linkOpened(with record: RingRecord, isGateway: Bool) {
         _ = now
         log.debug("connected to \(record.node) at \(record.address)")
-        ringNode.onLinkOpened(with: record, features: features)
-        if features.contains(.isGateway) { secretDesk.update(gateway: record.node) }
+        ringNode.onLinkOpened(with: record, isGateway: isGateway)
+        if isGateway { secretDesk.update(gateway: record.node) }
         followIsolation()
     }
 

@@ -23,9 +23,6 @@ extension TorcNode: RingView {
         }
     }
 
-    var mayHaveOlderNodes: Bool { ringNode.service.obstacleToNewRequests() != nil }
-    func obstacle(toUsing level: FeatureLevel) -> String? { options.role == .gateway ? nil : ringNode.service.obstacle(level) }
-
     func role(asReplica: Bool) -> ReplicationRole { topology.role(asReplica: asReplica) }
 
     func waiting(in slot: Slot) -> NodeStatus.Waiting? {
@@ -68,7 +65,7 @@ extension TorcNode: RingView {
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.service.expirer.expiredKeys }
-    var linkedNodes: [NodeID] { links.nodes.filter { !ringNode.features(of: $0).contains(.isGateway) } }
+    var linkedNodes: [NodeID] { links.nodes.filter { !ringNode.linkedGateways.contains($0) } }
     var gateways: [NodeID] { ringNode.linkedGateways }
 
     var time: Timestamp {

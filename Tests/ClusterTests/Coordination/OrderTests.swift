@@ -186,7 +186,7 @@ final class OrderTests: XCTestCase {
         for _ in 0..<3 { pipeline([.add(1), .get, .add(1)], at: host) }
         XCTAssertEqual(requests(of: host), [])
         let record = try XCTUnwrap(host.node?.ring.records.first { $0.node == primary.id })
-        nodes.turn(host) { $0.onLinkOpened(with: record, features: .own) }
+        nodes.turn(host) { $0.onLinkOpened(with: record, isGateway: false) }
         let sent = requests(of: host)
         XCTAssertEqual(sent.count, 9)
         XCTAssertEqual(sent, sent.sorted())

@@ -12,7 +12,7 @@ import XCTest
 final class ProvisionalResponseTests: XCTestCase {
     private func makeRing(count: Int = 3, _ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
         DatabaseRing(count: count) {
-            ($0.serving.alwaysUsesLevelSix, $0.replicas) = (true, count)
+            $0.replicas = count
             change(&$0)
         }
     }

@@ -13,13 +13,6 @@ import XCTest
 final class SharedWriteTests: XCTestCase {
     private var token: UInt64 = 5_000
 
-    private func makeRing(_ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
-        DatabaseRing {
-            $0.serving.alwaysUsesLevelSix = true
-            change(&$0)
-        }
-    }
-
     /// Submits the commands in one turn, as a Redis pipeline comes. SET and GET in capitals take their short routes.
     private func send(_ text: String, to host: TestHost, in ring: DatabaseRing, showsVersions: Bool = false) -> () -> String? {
         let first = token
@@ -79,7 +72,7 @@ final class SharedWriteTests: XCTestCase {
     }
 
     func test_pipeline_atAnyMember_isOneEntry() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         for host in [ring.leader, ring.followers[0]] {
             ring.run("del n k list")
             let result = run("incr n; SET k 5; incr k; lpush k x; rpush list a b; lpop list; incr n", at: host, in: ring)
@@ -91,51 +84,49 @@ final class SharedWriteTests: XCTestCase {
     }
 
     func test_longPipeline_takesSeveralEntries() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         let result = run(Array(repeating: "incr n", count: 150).joined(separator: ";"), at: ring.followers[0], in: ring)
         XCTAssertEqual(result.replies, (1...150).map { ":\($0)" }.joined(separator: " "))
         XCTAssertEqual(result.entries, 3)
     }
 
     func test_withAMemberDown_writesStillShare() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         ring.nodes.kill(ring.followers[1])
         ring.nodes.run(for: .seconds(1))
         XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 1)
     }
 
     func test_setsThatShowTheirVersions_haveAnEntryEach() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         for host in [ring.leader, ring.followers[0]] {
             XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring, showsVersions: true).entries, 3)
             XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring).entries, 1)
         }
     }
 
-    func test_belowLevelSix_andWithKeyspaceEvents_nothingIsShared() {
-        let (old, notifying) = (DatabaseRing(), makeRing())
-        notifying.leader.node?.service.keyEvents.onKeyEvent = { _ in }
-        for ring in [old, notifying] {
-            XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 3)
-        }
+    func test_withKeyspaceEvents_nothingIsShared() {
+        let ring = DatabaseRing()
+        ring.leader.node?.service.keyEvents.onKeyEvent = { _ in }
+        XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 3)
     }
 
     func test_read_seesTheWritesBeforeIt_andNoneBehindIt() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         for host in [ring.leader, ring.followers[0]] {
             XCTAssertEqual(run("SET k 1; incr k; GET k; incr k; incr k", at: host, in: ring).replies, "+OK :2 2 :3 :4")
         }
     }
 
     func test_flush_runsAlone_betweenTheOthers() {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         let result = run("SET a 1; incr b; flushdb; incr b; incr b", at: ring.followers[0], in: ring)
         XCTAssertEqual(result.replies, "+OK :1 +OK :1 :2")
         XCTAssertEqual(ring.run("mget a b; dbsize"), "*2 $-1 2 :1")
     }
 
     func test_keyThatComesAndGoesInOneEntry_countsForWatch() throws {
-        let ring = makeRing()
+        let ring = DatabaseRing()
         let watchedAt = try XCTUnwrap(ring.replica(at: ring.leader)).log.position
         XCTAssertEqual(run("SET brief 1; del brief; del never", at: ring.leader, in: ring).entries, 1)
         let history = try XCTUnwrap(ring.leader.node).service.watchHistory
@@ -145,7 +136,7 @@ final class SharedWriteTests: XCTestCase {
 
     /// The members get the entry, and its leader dies before it answers.
     private func repliesAcrossAFailover(_ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
-        let ring = makeRing(change)
+        let ring = DatabaseRing(change)
         let (leader, member) = (ring.leader, ring.followers[0])
         ring.nodes.intercept = { if case .provisional = $0 { true } else if case .responses = $0 { true } else { false } }
         let replies = send("incr n; SET k 1; getset k 2; incr n", to: member, in: ring)
@@ -165,7 +156,7 @@ final class SharedWriteTests: XCTestCase {
         }
 
         func test_read_withTheMutant_overtakesOwnWrites() {
-            let ring = makeRing { $0.replication.defect = .readPastOwnWrites }
+            let ring = DatabaseRing { $0.replication.defect = .readPastOwnWrites }
             XCTAssertEqual(run("SET k 1; GET k", at: ring.leader, in: ring).replies, "+OK nil")
         }
     #endif

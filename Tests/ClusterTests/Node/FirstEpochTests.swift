@@ -157,21 +157,12 @@ final class FirstEpochTests: XCTestCase {
         XCTAssertTrue(hosts[0].notices.contains { $0.contains("node2 has -replicas 2") }, "\(hosts[0].notices)")
     }
 
-    // MARK: Nodes of an earlier release
+    // MARK: Plans
 
     private let records = (1...5).map { RingRecord.sample("node\($0)", disk: UInt64($0), port: UInt16($0)) }
 
-    func test_plan_thatNamesOlderNodes_isNotUsed() {
-        let plan = FirstEpoch(founder: records[4].member, records: records, replicas: 3).plan
-        XCTAssertNotNil(FirstEpoch(plan))
-        let mixed = FoundingPlan(
-            founder: plan.founder, records: records, olderNodes: [records[0].node], replicas: 3, targetsDigest: plan.targetsDigest
-        )
-        XCTAssertNil(FirstEpoch(mixed))
-    }
-
     func test_plan_ofAnotherPlacement_isNotUsed() {
         XCTAssertNil(
-            FirstEpoch(FoundingPlan(founder: records[0].member, records: records, olderNodes: [], replicas: 3, targetsDigest: 1)))
+            FirstEpoch(FoundingPlan(founder: records[0].member, records: records, replicas: 3, targetsDigest: 1)))
     }
 }

@@ -71,9 +71,4 @@ final class LayoutTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { joiner.exitCode == 1 }))
         XCTAssertNil(joiner.remembered)
     }
-
-    func test_founding_recordsTheLevelOfTheLayout() throws {
-        let node: RingNode = try XCTUnwrap(nodes.found(settings(1, .single)).node)
-        XCTAssertEqual(node.sharedSettings?.level, .four)
-    }
 }

@@ -55,7 +55,7 @@ final class QuestionsTests: XCTestCase {
         let old = try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get()
         XCTAssertEqual(old.silent, [owner.id])
         XCTAssertEqual(old.unknownSlots, owner.node?.replicator.reporter.slotsLed)
-        ring[0].node?.links.open(to: owner.id, .own)
+        ring[0].node?.links.open(to: owner.id, isGateway: false)
         nodes.isSilenced = { $0 === owner }
         XCTAssertEqual(try XCTUnwrap(plan(.leave(ring[0].id), at: ring[0])).get().silent, [owner.id])
     }

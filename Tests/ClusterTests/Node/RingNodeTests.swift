@@ -130,9 +130,9 @@ final class RingNodeTests: XCTestCase {
         let host = try nodes.start(TestNodes.settings(2), with: TestStore(isPersistent: true), nil)
         nodes.turn(host) { node in
             for isFirst in [true, false] {
-                XCTAssertNil(node.objection(to: TestNodes.ring, of: member.ownRecord, .own))
+                XCTAssertNil(node.objection(to: TestNodes.ring, of: member.ownRecord))
                 if !isFirst { node.onLinkClosed(with: member.ownRecord.node) }
-                node.onLinkOpened(with: member.ownRecord, features: .own)
+                node.onLinkOpened(with: member.ownRecord, isGateway: false)
             }
             node.onMessage(.records(member.exchangeOfAll()), from: member.ownRecord.node)
         }

@@ -252,12 +252,12 @@ final class TestNodes {
         var welcome: Welcome?
         turn(target) { welcome = $0.judge(hello) }
         switch welcome {
-        case .accepted(let ring, _, let record, let features):
-            guard host.node?.objection(to: ring, of: record, features) == nil else { return }
+        case .accepted(let ring, _, let record):
+            guard host.node?.objection(to: ring, of: record) == nil else { return }
             guard !target.node!.linkedNodes.contains(host.id) else { return }
             links.append((host, target))
-            turn(target) { $0.onLinkOpened(with: hello.record, features: hello.features) }
-            turn(host) { $0.onLinkOpened(with: record, features: features) }
+            turn(target) { $0.onLinkOpened(with: hello.record, isGateway: hello.isGateway) }
+            turn(host) { $0.onLinkOpened(with: record, isGateway: false) }
         case .refused(let reason, let isFinal, let respondent):
             turn(host) {
                 if intended == nil, let respondent { $0.onSeedAnswer([respondent], from: address, askedAt: self.now) }

@@ -76,6 +76,6 @@ final class UsersTests: XCTestCase {
         let ring = nodes.makeRing(3, slots: Self.slots)
         nodes.kill(ring[1])
         change(at: [ring[0]])
-        XCTAssertEqual(ends, [.failed("\(ring[1].id) is away, or of an earlier release: upgrade or forget it first")])
+        XCTAssertEqual(ends, [.failed("\(ring[1].id) is away: start or forget it first")])
     }
 }

@@ -42,7 +42,7 @@ final class RelayedLinkTests: XCTestCase {
         let record = RingRecord.sample("node1", disk: 1, port: 7001)
         let hello = Hello(ring: TestNodes.ring, replicas: 3, record: record, dialled: nodes[1])
         let bodies: [RelayMessage.Body] = [
-            .offer(hello), .accept(TestNodes.ring, record, .own), .data(sequence: 3, isLast: true, [1]), .close,
+            .offer(hello), .accept(TestNodes.ring, record), .data(sequence: 3, isLast: true, [1]), .close,
         ]
         let messages = bodies.map { PeerMessage.relay(RelayMessage(from: nodes[0], to: nodes[1], link: 9, $0)) }
         var writer = ByteWriter()

@@ -105,7 +105,7 @@ final class ChannelRouterTests: XCTestCase {
         let (here, there) = try tracking { heard.append($0) }
         there.router.onMessage(.publication(.changes, [0, 0, 0]), from: here.id)
         there.router.onLinkClosed(with: here.id)
-        there.router.onLinkOpened(with: here.id, features: .ofGateway)
+        there.router.onLinkOpened(with: here.id, isGateway: true)
         there.router.onLinkClosed(with: here.id)
         XCTAssertEqual(heard, [.gap, .gap])
     }

@@ -34,8 +34,8 @@ final class TestLinksOwner: LinksOwner {
     func judge(_ hello: Hello) -> Welcome {
         .accepted(ring: RingID(rawValue: 1), replicas: 3, record: Self.record("here"))
     }
-    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String? { nil }
-    func linkOpened(with record: RingRecord, features: PeerFeatures) {}
+    func objection(to ring: RingID, of record: RingRecord) -> String? { nil }
+    func linkOpened(with record: RingRecord, isGateway: Bool) {}
     func linkClosed(with node: NodeID) { closed.append(node) }
     func connectionRefused(by node: NodeID) {}
     func received(_ message: PeerMessage, from node: NodeID) { received.append(message) }

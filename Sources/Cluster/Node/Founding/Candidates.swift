@@ -8,7 +8,6 @@ struct Candidates {
         let record: RingRecord
         let replicas: Int
         let layout: DatabaseLayout
-        let level: FeatureLevel
         let heardAt: Instant
     }
 
@@ -18,8 +17,7 @@ struct Candidates {
     mutating func onHello(_ hello: Hello, now: Instant) -> Bool {
         known = known.filter { now.since($0.value.heardAt) < Founding.answerTime }
         let candidate = Candidate(
-            record: hello.record, replicas: Int(hello.replicas), layout: hello.layout,
-            level: FeatureLevel(of: hello.features), heardAt: now)
+            record: hello.record, replicas: Int(hello.replicas), layout: hello.layout, heardAt: now)
         return known.updateValue(candidate, forKey: hello.record.member) == nil
     }
 

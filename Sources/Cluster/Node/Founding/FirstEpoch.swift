@@ -12,7 +12,7 @@ struct FirstEpoch {
     init(founder: Member, records: [RingRecord], replicas: Int) {
         targets = Targets(ring: Ring(records), replicas: replicas)
         plan = FoundingPlan(
-            founder: founder, records: records, olderNodes: [], replicas: UInt8(clamping: replicas),
+            founder: founder, records: records, replicas: UInt8(clamping: replicas),
             targetsDigest: targets.digest)
     }
 

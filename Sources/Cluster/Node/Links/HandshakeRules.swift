@@ -10,8 +10,6 @@ package struct HandshakeRules {
     let replicas: Int
     /// The number of the ring's settings that are known here; 0: none, all go by their flags.
     var settings: UInt64 = 0
-    /// The level that those settings record.
-    var level: FeatureLevel = .one
 
     /// What is known here of the id that the introduction names.
     struct Acquaintance {
@@ -33,22 +31,11 @@ package struct HandshakeRules {
             + "start it with an empty -data folder and another -id"
     }
 
-    /// Why a node with these features gets no link, for the logs at both ends; nil if its release is recent enough.
-    static func tooOld(_ node: NodeID, _ features: PeerFeatures) -> String? {
-        FeatureLevel(of: features) < .oldestPeer ? upgradeAdvice(for: node.text) : nil
-    }
-
-    static func upgradeAdvice(for node: String) -> String {
-        "\(node) runs Torc 0.1.0, which cannot share a ring with 0.3.0 or later: upgrade all nodes to 0.2.0 first, "
-            + "or stop all nodes and upgrade them together"
-    }
-
     /// Nil: it is welcome.
     func objection(to hello: Hello, known: Acquaintance?) -> (reason: String, isFinal: Bool)? {
         let record = hello.record
         if record.member == own.member { return (KnownRefusal.itself.rawValue, false) }
         if let reason = misdirection(of: hello) { return (reason, false) }
-        if let reason = shortfall(of: hello) { return (reason, true) }
         // Soon the ring will say so itself, to all who hear it.
         if settings == 0, hello.settings == 0, Int(hello.replicas) != replicas {
             return (
@@ -66,7 +53,6 @@ package struct HandshakeRules {
     ///   - others: how many other gateways have a link to this node.
     func objection(toGateway hello: Hello, namesake: RingRecord?, others: Int) -> (reason: String, isFinal: Bool)? {
         if let reason = misdirection(of: hello) { return (reason, false) }
-        if let reason = shortfall(of: hello) { return (reason, true) }
         if let namesake { return (HandshakeRules.inUse(namesake), true) }
         return others < Limits.gatewaysMax ? nil : ("a node takes \(Limits.gatewaysMax) gateways at most: stop some", false)
     }
@@ -75,11 +61,6 @@ package struct HandshakeRules {
         if let dialled = hello.dialled, dialled != own.node { return "not that member" }
         guard let other = hello.ring, other != ring else { return nil }
         return "this is ring \(ring), you belong to ring \(other)"
-    }
-
-    private func shortfall(of hello: Hello) -> String? {
-        guard FeatureLevel(of: hello.features) < level else { return nil }
-        return "this ring has feature level \(level.rawValue), which your release is below: start a later one"
     }
 
     private func objection(to hello: Hello, knownAs known: Acquaintance) -> (String, Bool)? {

@@ -7,8 +7,6 @@ package enum KnownRefusal: String, CaseIterable {
     /// By who asks first which of two processes is to go.
     case disputed = "another process with the same data folder is there"
     case olderCopy = "is an older copy of the one that the ring knows"
-    /// What a release without gateways says of `Hello.gatewayVersion`.
-    case knowsNoGateways = "protocol version 32775"
 
     package init?(_ reason: String) {
         guard let known = Self.allCases.first(where: { reason.contains($0.rawValue) }) else { return nil }

@@ -73,8 +73,8 @@ final class LinkRouter: Outbox {
 protocol LinkEndpoint: LocalNode {
     func hello(to node: NodeID?) -> Hello
     func judge(_ hello: Hello) -> Welcome
-    func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String?
-    func openLink(with record: RingRecord, features: PeerFeatures)
+    func objection(to ring: RingID, of record: RingRecord) -> String?
+    func openLink(with record: RingRecord, isGateway: Bool)
     /// A tunnel has no handshake.
     func openLink(throughTunnelTo gateway: NodeID)
     func closeLink(with node: NodeID)

@@ -1,26 +1,24 @@
 import TorcModel
 
-/// The nodes to which there is an open link, and what each of them understands.
+/// The nodes to which there is an open link.
 struct OpenLinks {
     /// The nodes of the ring, sorted.
     private(set) var nodes: [NodeID] = []
     /// Sorted.
     private(set) var gateways: [NodeID] = []
-    private var features = NodeTable<PeerFeatures>()
+    /// True for a gateway.
+    private var roles: NodeTable<Bool> = NodeTable()
     /// Whose message was the last of the present turn.
     private var speaker: NodeID?
 
-    func contains(_ node: NodeID) -> Bool { features[node] != nil }
+    func contains(_ node: NodeID) -> Bool { roles[node] != nil }
 
-    func isGateway(_ node: NodeID) -> Bool { !gateways.isEmpty && features(of: node).contains(.isGateway) }
+    func isGateway(_ node: NodeID) -> Bool { !gateways.isEmpty && roles[node] == true }
 
-    /// Nothing where there is no link.
-    func features(of node: NodeID) -> PeerFeatures { features[node] ?? [] }
-
-    mutating func open(to node: NodeID, _ features: PeerFeatures) {
+    mutating func open(to node: NodeID, isGateway: Bool) {
         close(to: node)
-        self.features[node] = features
-        guard !features.contains(.isGateway) else {
+        roles[node] = isGateway
+        guard !isGateway else {
             return gateways.insert(node, at: gateways.firstIndex { node < $0 } ?? gateways.endIndex)
         }
         nodes.insert(node, at: nodes.firstIndex { node < $0 } ?? nodes.endIndex)
@@ -29,7 +27,7 @@ struct OpenLinks {
     mutating func close(to node: NodeID) {
         nodes.removeAll { $0 == node }
         gateways.removeAll { $0 == node }
-        features[node] = nil
+        roles[node] = nil
     }
 
     // MARK: Who speaks

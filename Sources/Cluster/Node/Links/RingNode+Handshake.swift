@@ -7,7 +7,7 @@ extension RingNode {
     /// - Parameter node: who is expected there; nil: whoever answers.
     package func hello(to node: NodeID?) -> Hello {
         Hello(
-            features: settings.isGateway ? .ofGateway : .own, ring: ringID, replicas: UInt8(clamping: replicas),
+            isGateway: settings.isGateway, ring: ringID, replicas: UInt8(clamping: replicas),
             record: presentRecord, dialled: node,
             start: NodeStart(life: ownDisk.life, takesPart: membership != nil), settings: sharedSettings?.number ?? 0,
             purpose: node == nil ? purposeOfDialling() : .link, layout: ringID == nil ? settings.layout : .sharded)
@@ -20,10 +20,6 @@ extension RingNode {
             return .refused(
                 reason: isItself ? KnownRefusal.itself.rawValue : "it is a gateway: -join a node of the ring", isFinal: false)
         }
-        // A final refusal would stop a member that is restarting, while its ring still needs it.
-        if let reason = HandshakeRules.tooOld(hello.record.node, hello.features) {
-            return .refused(reason: reason, isFinal: hello.ring == nil)
-        }
         guard !hello.isGateway else { return judge(gateway: hello) }
         let welcome = decide(on: hello)
         guard case .refused(let reason, let isFinal, _) = welcome else { return welcome }
@@ -32,8 +28,7 @@ extension RingNode {
 
     private func judge(gateway hello: Hello) -> Welcome {
         guard let ringID, let membership, phase != .left else { return .refused(reason: "it is in no ring yet", isFinal: false) }
-        var rules: HandshakeRules = HandshakeRules(own: membership.ownRecord, ring: ringID, replicas: replicas)
-        rules.level = replicatedSettings.level
+        let rules: HandshakeRules = HandshakeRules(own: membership.ownRecord, ring: ringID, replicas: replicas)
         let others: Int = linkedGateways.count { $0 != hello.record.node }
         if let objection = rules.objection(toGateway: hello, namesake: ring.record(of: hello.record.node), others: others) {
             return .refused(reason: objection.reason, isFinal: objection.isFinal)
@@ -57,8 +52,7 @@ extension RingNode {
         guard let ringID, phase != .left, membership != nil || diskGuard.isOnTrial && hello.ring == ringID else {
             return .refused(reason: "it is in no ring yet", isFinal: false)
         }
-        var rules = HandshakeRules(own: presentRecord, ring: ringID, replicas: replicas, settings: sharedSettings?.number ?? 0)
-        rules.level = replicatedSettings.level
+        let rules = HandshakeRules(own: presentRecord, ring: ringID, replicas: replicas, settings: sharedSettings?.number ?? 0)
         if let objection = rules.objection(to: hello, known: diskGuard.acquaintance(hello.record.node)) {
             return .refused(reason: objection.reason, isFinal: objection.isFinal)
         }
@@ -67,13 +61,9 @@ extension RingNode {
     }
 
     /// Why this node does not want a connection that the other side has accepted; nil: it does.
-    package func objection(to ring: RingID, of record: RingRecord, _ features: PeerFeatures) -> String? {
+    package func objection(to ring: RingID, of record: RingRecord) -> String? {
         if let own = ringID ?? (linkedNodes.isEmpty ? nil : joiningRing), own != ring {
             return "\(record.node) is of ring \(ring), this node of ring \(own)"
-        }
-        if let reason = HandshakeRules.tooOld(record.node, features) { return reason }
-        if let level = sharedSettings?.level, FeatureLevel(of: features) < level {
-            return "\(record.node) is of an earlier release, which is below this ring's feature level \(level.rawValue)"
         }
         if isDiscardingFounding { return "this node is still discarding a ring that it had begun to found" }
         if ringID == nil, joiningRing != ring {
@@ -101,9 +91,7 @@ extension RingNode {
         // Who dials itself has a seed too many, and nothing else.
         guard KnownRefusal(reason) != .itself else { return diskGuard.onSeedAnswered() }
         if diskGuard.onRefusal(KnownRefusal(reason), isFinal: isFinal, by: whom, hasRing: ringID != nil) { return }
-        let words: String =
-            KnownRefusal(reason) == .knowsNoGateways
-            ? HandshakeRules.upgradeAdvice(for: whom) : "\(whom) refused this node: \(reason)"
+        let words: String = "\(whom) refused this node: \(reason)"
         if isFinal, phase == .joining || phase == .returning || phase == .catchingUp {
             end(failing: words)
         } else if words != lastRefusal {

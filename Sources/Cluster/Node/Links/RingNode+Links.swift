@@ -6,18 +6,16 @@ import TorcWire
 /// (`Relays`) may be the open one instead.
 extension RingNode {
     /// A handshake succeeded: the link to the node of `record` carries messages from now on.
-    /// - Parameter features: what it says that it understands.
-    package func onLinkOpened(with record: RingRecord, features: PeerFeatures) {
+    package func onLinkOpened(with record: RingRecord, isGateway: Bool) {
         noteActivity()
-        relays.onDirectLinkOpened(with: record, features)
+        relays.onDirectLinkOpened(with: record, isGateway: isGateway)
     }
 
-    func openLink(with record: RingRecord, features: PeerFeatures) {
+    func openLink(with record: RingRecord, isGateway: Bool) {
         relays.cancelOffers(with: record.node)
-        levels.onLinkOpened(with: record.node, features)
-        guard !settings.isGateway else { return openLinkAsGateway(to: record, features) }
-        guard !features.contains(.isGateway) else { return openLink(toGateway: record, features) }
-        links.open(to: record.node, features)
+        guard !settings.isGateway else { return openLinkAsGateway(to: record) }
+        guard !isGateway else { return openLink(toGateway: record) }
+        links.open(to: record.node, isGateway: false)
         replicatedUsers.onLinkOpened(with: record.node)
         hub.announceGateways(to: record.node)
         // Ring records may be sent on a link that is still held, and a node joins on the first that it gets.
@@ -49,14 +47,11 @@ extension RingNode {
         }
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
-        channels.onLinkOpened(with: record.node, features: features(of: record.node))
+        channels.onLinkOpened(with: record.node)
     }
 
     /// Whether there is an open link to `node` on which nothing that counts is said or taken yet.
     package func isHeld(_ node: NodeID) -> Bool { heldLinks.holds(node) }
-
-    /// What `node` understands beyond the words that all know; nothing where there is no link to it.
-    package func features(of node: NodeID) -> PeerFeatures { links.features(of: node) }
 
     /// The open link to `node` ended.
     package func onLinkClosed(with node: NodeID) { relays.onDirectLinkClosed(with: node) }

@@ -81,7 +81,7 @@ extension RingNode {
     }
     package var clockWarnings: [String] { ownClock.warnings }
     package var configurationWarnings: [String] {
-        settingsEditor.warnings + parameterOffer.warnings
+        settingsEditor.warnings
             + EpochBudget.warnings(highestEpoch: replicator.configurations.highestEpoch)
     }
 

@@ -37,7 +37,6 @@ final class CrossSlotDriver {
     private var attemptedAt: Instant
     private var locks: HeldLocks
     private var failure: StepFailure = StepFailure()
-    private var usesLevelSix: Bool = false
     private var work: TransactionWork = TransactionWork()
     private var renewedAt: Instant
     private var needsThread: Bool = false
@@ -62,8 +61,6 @@ final class CrossSlotDriver {
         var settings: CrossSlotRun.Settings = CrossSlotRun.Settings(
             layout: service.layout, parameters: service.parameters, changesMax: service.settings.stagedChangesMax)
         (settings.notesEvents, settings.notesAccesses) = (service.keyEvents.notesEvents, service.memory.notesAccesses)
-        settings.obstacleToLevelSix = service.layout.hasWideShards ? nil : service.obstacleToNewRequests()
-        usesLevelSix = settings.obstacleToLevelSix == nil
         settings.trustsGuesses = replicator.has(.commitOnMisses)
         id.attempt += 1
         run = CrossSlotRun(
@@ -160,7 +157,7 @@ final class CrossSlotDriver {
         if replicator.replica(slot).isWide {
             (fetch.isShared, fetch.locksSlot) = (!requests.contains { $0.operation.isWrite }, stagedSlots.contains(slot))
         }
-        if usesLevelSix { (fetch.runsScript, fetch.wantsUses) = (runsScript, service.memory.notesAccesses) }
+        (fetch.runsScript, fetch.wantsUses) = (runsScript, service.memory.notesAccesses)
         steps.add(.crossSlot(.fetch(fetch)), to: slot, bytes: bytes) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return failure.note(outcome, of: steps) }
             if !locks.note(answer, to: fetch, from: slot) { failure.note(.refused(.interrupted), of: steps) }
@@ -199,7 +196,7 @@ final class CrossSlotDriver {
         replicator.onTransaction(over: locks.slots.count)
         guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
         renewedAt = replicator.now
-        locks.renew(for: id, isLong: work.isLong || !usesLevelSix)
+        locks.renew(for: id, isLong: work.isLong)
     }
 
     // MARK: Followers

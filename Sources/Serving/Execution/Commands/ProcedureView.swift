@@ -43,7 +43,6 @@ final class ProcedureView: SlotView {
     func draw() -> UInt64 { replicator.random.next() }
     var isTurnLong: Bool { service.executor.isTurnLong() }
     func noteOverrun() { if !isOfCopy { service.executor.noteOverrun(in: slot) } }
-    func obstacle(to level: FeatureLevel) -> String? { service.obstacle(level) }
     var hasRoom: Bool { replicator.acceptsAllData && !service.memory.isAnyDatabaseFull }
     func shortage(for write: Write) -> String? { hasRoom ? nil : service.memory.shortage(in: replica, for: .write(write)) }
     func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {

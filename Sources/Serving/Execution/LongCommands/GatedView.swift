@@ -34,7 +34,6 @@ final class GatedView: SlotView {
         gate.pass { view.resume(at: mark, in: slot, withPrefix: prefix) } ?? nil
     }
     func randomName(of database: Database) -> [UInt8]? { gate.pass { view.randomName(of: database) } ?? nil }
-    func obstacle(to level: FeatureLevel) -> String? { gate.pass { view.obstacle(to: level) } ?? nil }
     func keep(_ head: DraftEntry) -> UInt64 { gate.pass { view.keep(head) } ?? 0 }
     func evictionPolicy(of database: Database) -> EvictionPolicy {
         gate.pass { view.evictionPolicy(of: database) } ?? .noEviction

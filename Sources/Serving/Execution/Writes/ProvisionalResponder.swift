@@ -61,8 +61,7 @@ package final class ProvisionalResponder: ServingPart {
     /// Takes over a write that has just been appended, if its response can be provisional.
     @inline(__always)
     func take(_ write: WaitingWrite, _ replica: Replica, _ leadership: Leadership) -> Bool {
-        write.origin != .coordinator && write.consistency == .quorum && service.usesLevelSix
-            && enqueue(write, replica, leadership)
+        write.origin != .coordinator && write.consistency == .quorum && enqueue(write, replica, leadership)
     }
 
     private func enqueue(_ write: WaitingWrite, _ replica: Replica, _ leadership: Leadership) -> Bool {

@@ -43,7 +43,7 @@ package final class SharedWrites: ServingPart {
     /// False where each write needs its own entry: tracking tells writers apart by version, a cold key voids a whole write set, and an
     /// early answer cannot wait for the other writes.
     package var isEnabled: Bool {
-        service.usesLevelSix && !replicator.isBeyondMemory && !keyEvents.notesEvents && !replicator.reportsChanges
+        !replicator.isBeyondMemory && !keyEvents.notesEvents && !replicator.reportsChanges
             && !earlyAnswers.asyncDatabases.areAny
     }
 

@@ -22,7 +22,7 @@ package final class WriteSets: ServingPart {
         if let wide = replica.wide { view.draft.widen(to: wide.slots, spansRing: replica.spansRing) }
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
-        if service.usesLevelSix { view.draft.plainStringBytesMax = service.settings.plainStringBytesMax }
+        view.draft.plainStringBytesMax = service.settings.plainStringBytesMax
         (view.snapshot, view.hasScanned) = (nil, false)
         view.verifiesEntries = !isOfCopy && integrity.verifiesData(of: replica)
         if keyspace.mayBeFlushing(slot) {
@@ -40,7 +40,7 @@ package final class WriteSets: ServingPart {
 
     /// For a draft that is appended in this turn, so that the records that it has read are still the latest.
     @inline(__always)
-    func allowPatches() { view.draft.patchBytesMin = service.usesLevelSix ? service.settings.patchBytesMin : .max }
+    func allowPatches() { view.draft.patchBytesMin = service.settings.patchBytesMin }
 
     /// Tells the view's draft which keys of the database a stored marker hides.
     func noteFlush(of database: Database, in view: ProcedureView) {

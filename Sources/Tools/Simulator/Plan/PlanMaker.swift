@@ -107,7 +107,7 @@ struct PlanMaker {
         // Beyond that, only the follower's bookmark keeps entries.
         if request.seed % 5 == 2 { settings.serving.feedBytesMax = 20_000 }
         // The workloads' values are short.
-        (settings.serving.alwaysUsesLevelSix, settings.serving.patchBytesMin) = (request.seed % 4 < 2, 1)
+        if request.seed % 4 < 2 { settings.serving.patchBytesMin = 1 }
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || settings.converts
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }

@@ -55,7 +55,6 @@ struct PlanSetting {
             PlanSetting("leaseTime", \.settings.replication.leaseTime),
             PlanSetting("alwaysUsesLeases", \.settings.replication.alwaysUsesLeases),
             PlanSetting("alwaysAsync", \.settings.serving.alwaysAsync),
-            PlanSetting("alwaysUsesLevelSix", \.settings.serving.alwaysUsesLevelSix),
             PlanSetting("patchBytesMin", \.settings.serving.patchBytesMin),
             PlanSetting("hasFollower", \.settings.hasFollower),
             PlanSetting("feedLease", \.settings.serving.feedLease),

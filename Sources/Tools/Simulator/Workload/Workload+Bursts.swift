@@ -24,7 +24,7 @@ extension Workload {
     }
 
     /// Such a burst comes as a Redis pipeline does, and has several appends in a row.
-    func sharesEntries(burst number: Int) -> Bool { world.settings.serving.alwaysUsesLevelSix && number % 3 != 0 }
+    func sharesEntries(burst number: Int) -> Bool { number % 3 != 0 }
 
     /// One of a burst has its answer, or will have none.
     func ended(_ burst: (number: Int, place: Int), _ result: KeyResult?, begunAt begin: Instant) {

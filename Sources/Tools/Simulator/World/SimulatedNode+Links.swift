@@ -66,7 +66,7 @@ extension SimulatedNode {
         }
         world.network.transmit(.welcome(welcome), over: connection, to: 0)
         if case .accepted = welcome {
-            install(connection, with: hello.record, features: hello.features)
+            install(connection, with: hello.record, isGateway: hello.isGateway)
         } else {
             connection.ends[1].isClosed = true
         }
@@ -83,8 +83,8 @@ extension SimulatedNode {
     func received(_ welcome: Welcome, on connection: Connection) {
         guard let process, mayAct(), let dialer = dialer(of: connection) else { return }
         switch welcome {
-        case .accepted(let ring, _, let record, let features):
-            if process.objection(to: ring, of: record, features) != nil {
+        case .accepted(let ring, _, let record):
+            if process.objection(to: ring, of: record) != nil {
                 world.network.close(connection, by: 0)
                 return dialer.fail(at: world.now)
             }
@@ -92,7 +92,7 @@ extension SimulatedNode {
             if let existing = links[record.node], existing.ends[1].node == number, record.node < name {
                 return world.network.close(connection, by: 0)
             }
-            install(connection, with: record, features: features)
+            install(connection, with: record, isGateway: false)
         case .refused(let reason, let isFinal, let respondent):
             if dialer.intended == nil, let respondent {
                 process.onSeedAnswer([respondent], from: dialer.address, askedAt: dialer.askedAt)
@@ -109,7 +109,7 @@ extension SimulatedNode {
         }
     }
 
-    private func install(_ connection: Connection, with record: RingRecord, features: PeerFeatures) {
+    private func install(_ connection: Connection, with record: RingRecord, isGateway: Bool) {
         if let old = links[record.node], old !== connection {
             links[record.node] = nil
             world.network.close(old, by: old.end(of: number))
@@ -120,7 +120,7 @@ extension SimulatedNode {
         links[record.node] = connection
         dialers[record.node]?.hurry()
         for seed in seeds where seed.address == record.address { seed.wasReached = true }
-        process?.onLinkOpened(with: record, features: features)
+        process?.onLinkOpened(with: record, isGateway: isGateway)
     }
 
     // MARK: While they are open

@@ -81,13 +81,12 @@ final class LeaseTests: XCTestCase {
         XCTAssertFalse(isReadInItsTurn(at: leader))
     }
 
-    func test_leases_switchedOff_endAtOnce_butTheRingKeepsItsLevel() throws {
+    func test_leases_switchedOff_endAtOnce() throws {
         let leader = try makeRing(leases: true)
         XCTAssertFalse(nodes.words("RING read-leases=no", at: leader).hasPrefix("refused"))
         XCTAssertNotNil(nodes.ask(leader, .get, key))
         XCTAssertFalse(isReadInItsTurn(at: leader))
         let settings = try XCTUnwrap(leader.node?.sharedSettings)
         XCTAssertEqual(try RingSettings(settings.bytes), settings)
-        XCTAssertEqual(settings.level, .three)
     }
 }

@@ -9,11 +9,8 @@ import XCTest
 final class PatchReplicationTests: XCTestCase {
     private let slot = DatabaseRing.slot
 
-    private func makeRing(usesPatches: Bool = true, _ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
-        let ring = DatabaseRing {
-            $0.serving.alwaysUsesLevelSix = usesPatches
-            change(&$0)
-        }
+    private func makeRing(_ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
+        let ring = DatabaseRing(change)
         ring.run("setrange k 5000 x")
         ring.nodes.run(for: .milliseconds(200))
         return ring
@@ -56,10 +53,6 @@ final class PatchReplicationTests: XCTestCase {
         }
     }
 
-    func test_ringBelowLevelSix_sendsWholeValues() {
-        XCTAssertGreaterThan(sentBytes(for: "setbit k 77 1", in: makeRing(usesPatches: false)), 5_000)
-    }
-
     func test_pendingPatches_surviveAFailover() {
         let ring = makeRing()
         let (leader, member) = (ring.leader, ring.followers[0])
@@ -88,7 +81,7 @@ final class PatchReplicationTests: XCTestCase {
     /// A patch commits while the source's record is on its way to the corrupt copy.
     /// - Returns: whether the repair leaves the leader's record.
     private func repairsPastAPatch(_ change: (inout NodeSettings) -> Void = { _ in }) throws -> Bool {
-        let ring = makeRing(usesPatches: true, change)
+        let ring = makeRing(change)
         let (leader, member) = (ring.leader, ring.followers[0])
         // Until all members have an entry, the log keeps it.
         ring.followers[1].store.syncTime = { .seconds(1) }

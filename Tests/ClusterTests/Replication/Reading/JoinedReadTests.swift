@@ -12,14 +12,14 @@ final class JoinedReadTests: XCTestCase {
     private var ring: DatabaseRing!
 
     /// The string is zeros and an "x".
-    private func makeRing(length: Int, hasLevelSix: Bool = true) {
+    private func makeRing(length: Int) {
         ring = DatabaseRing {
-            if hasLevelSix { $0.layout = .oneShard }
-            ($0.serving.alwaysUsesLevelSix, $0.serving.slice) = (hasLevelSix, .passes(200))
+            $0.layout = .oneShard
+            $0.serving.slice = .passes(200)
         }
         ring.run("setrange k \(length - 1) x")
         ring.nodes.run(for: .milliseconds(200))
-        XCTAssertEqual(ring.leader.store.entry(in: slot, key: key)?.isCollection, hasLevelSix)
+        XCTAssertEqual(ring.leader.store.entry(in: slot, key: key)?.isCollection, true)
     }
 
     private var key: [UInt8] { ring.name("k") }
@@ -85,5 +85,4 @@ final class JoinedReadTests: XCTestCase {
         XCTAssertEqual(ring.nodes.hosts.map { ring.replica(at: $0)?.tally.spaces.pages }, [0, 0, 0])
     }
 
-    func test_ringBelowLevelSix_keepsStringsPlain() { makeRing(length: Self.short, hasLevelSix: false) }
 }
