@@ -135,7 +135,8 @@ enum NodeCommand {
                 print(flags.help(defaults: NodeOptions()))
                 return 0
             case .version:
-                print(versionLine(of: "torc-node", NodeOptions.version))
+                // The package's postinst and the chart's hook read the end of this line.
+                print(versionLine(of: "torc-node", NodeOptions.version) + ", peer protocol \(NodeOptions.peerProtocol)")
                 return 0
             case .run(let options, _):
                 return run(arguments, printsConfig: options.printsConfig)

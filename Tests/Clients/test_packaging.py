@@ -63,13 +63,14 @@ class StampTests(unittest.TestCase):
 class PackagingTests(GuardedCase):
     def test_version_status_and_info_name_the_same_commit(self):
         said = run([os.path.join(settings.binaries, 'torc-node'), '-version'], 20)[1]
-        self.assertRegex(said, pattern := r'\Atorc-node (\d+\.\d+\.\d+) \(commit ([0-9a-f]{7}|unknown)\)\n\Z')
-        version, commit = re.match(pattern, said).groups()
+        self.assertRegex(said, pattern := r'\Atorc-node (\d+\.\d+\.\d+) \(commit ([0-9a-f]{7}|unknown)\), peer protocol (\d+)\n\Z')
+        version, commit, protocol = re.match(pattern, said).groups()
         if Path(settings.ROOT, '.git/logs/HEAD').exists(): self.assertNotEqual(commit, 'unknown')
-        self.assertRegex(self.torc(None, '-version'), pattern.replace('torc-node', 'torc'))
+        self.assertEqual(self.torc(None, '-version'), f'torc {version} (commit {commit})\n')
         node = self.node().start('-storage', 'memory').await_ready()
         self.assertIn(f'torc_version:{version}\r\ntorc_commit:{commit}\r\n'.encode(), node.ask('INFO', 'server')[1])
         [row] = json.loads(self.torc(node, '-json', 'STATUS'))['nodes']
+        self.assertEqual(row['peer_protocol'], int(protocol))
         self.assertEqual((row['version'], row['commit'] or 'unknown'), (version, commit))
         self.assertRegex(self.torc(node, 'STATUS'), rf'VERSION +COMMIT\n.* {version} +{row["commit"] or "[?]"}\n')
 

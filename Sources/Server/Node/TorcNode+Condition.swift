@@ -12,6 +12,7 @@ extension TorcNode {
                 StatusNotes.Figure(name: "unread_bytes", value: Int64(clients.room.unreadBytes)),
                 StatusNotes.Figure(name: "unread_bytes_max", value: Int64(clients.limits.outputBytesMax)),
                 StatusNotes.Figure(name: "started_at_ms", value: Int64(clamping: http.startedAt)),
+                StatusNotes.Figure(name: "peer_protocol", value: Int64(NodeOptions.peerProtocol)),
                 StatusNotes.Figure(name: RingSummary.shedFigure, value: Int64(clamping: recentlyShedRequests)),
                 StatusNotes.Figure(name: RingSummary.brokenLinksFigure, value: Int64(ringNode.brokenLinks.count)),
             ] + clients.load.figures + resourceFigures + [Machines.ownFigure].compactMap(\.self) + affectedKeys,

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcRedisServer
 import TorcStorage
+import TorcWire
 
 /// What the command line of `torc-node` decides.
 package struct NodeOptions {
@@ -103,6 +104,7 @@ package struct NodeOptions {
     package init() {}
 
     package static let version = Product.version
+    package static let peerProtocol: UInt16 = Hello.protocolVersion
 
     var parameters: Parameters { Parameters(ringSettings + namedSettings.values) }
 
