@@ -151,6 +151,7 @@ let package = Package(
         layer("TorcConsole", on: ["TorcFlags", "TorcBase"]),
         layer("TorcBackupFiles", on: ["TorcS3", "TorcConsole", "TorcCrypto", "TorcBase"]),
         layer("TorcSetup", on: ["TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
+        layer("TorcRestart", on: ["TorcClient", "TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel"]),
         layer("TorcRedis", on: ["TorcProtocol", "TorcModel", "TorcBase", "CTorcDecimal"]),
         layer(
             "TorcCommands",
@@ -188,7 +189,7 @@ let package = Package(
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
                 "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
-                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "CTorcGNU",
+                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "TorcRestart", "CTorcGNU",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
@@ -246,6 +247,7 @@ let package = Package(
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["torc-node", "TorcServer", "TorcFlags"]),
         tests("CLITests", of: ["torc", "TorcBackupFiles", "TorcConsole", "TorcClient", "TorcFeed", "TorcRDB", "TorcModel"]),
+        tests("RestartTests", of: ["TorcRestart", "TorcClient"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcBase"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),
     ],

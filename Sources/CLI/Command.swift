@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRestart
 import TorcSetup
 
 /// What a user asks for, on the command line or in the REPL.
@@ -94,8 +95,10 @@ enum Command: Equatable {
 
         Restarts and upgrades:
         RESTART -rolling -exec command  runs it for each node in turn, with NODE_ID, NODE_HOST and NODE_PORT, and waits for the ring
+        RESTART -all -exec command   runs it for all nodes at once, as a new peer protocol needs; the ring pauses for seconds
         RESTART … -only id,id        … for those nodes; -timeout 5m bounds each wait
-        RESTART … -accept-downtime   … also if keys have fewer than three copies
+        RESTART … -accept-downtime   … in turn also if keys have fewer than three copies
+        RESTART … -dry-run           checks the ring and lists the nodes, but runs nothing
 
         Disaster recovery:
         \(AdminOperation.recoveryHelp)

@@ -2,6 +2,7 @@ import TorcBase
 import TorcClient
 import TorcModel
 import TorcProtocol
+import TorcRestart
 import TorcSetup
 
 /// Carries out commands and prints what comes of them.
@@ -42,7 +43,8 @@ struct Executor {
         case .status(let question): return try StatusCommand(question: question).run(ring, printsJSON: printsJSON, printer)
         case .doctor(let command): return try command.run(ring, printsJSON: printsJSON, printer)
         case .support(let command): return try command.run(ring, printsJSON: printsJSON, printer)
-        case .restart(let command): return try command.run(ring, printsJSON: printsJSON, printer)
+        case .restart(let command):
+            return try command.run(RestartTarget(inspector: ring, place: place()), printsJSON: printsJSON, printer)
         case .get(let key, let showsVersion): return try ask(.get, key, showsVersion: showsVersion)
         case .admin(let operation): return try run(operation)
         case .databases: return try tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }

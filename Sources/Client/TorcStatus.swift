@@ -14,6 +14,8 @@ public struct TorcStatus: Equatable, Sendable {
         public let targets: UInt64?
         /// Slots that it does hold.
         public let holds: UInt64?
+        /// Slots that it leads and serves.
+        package let leads: UInt64?
         public let keys: UInt64?
         /// Of its keys and values.
         public let bytes: UInt64?
@@ -96,7 +98,7 @@ extension TorcStatus.Node {
         self.init(
             id: id, addr: addr, zone: tree["zone"]?.text ?? "", status: tree["status"]?.text ?? "",
             liveness: tree["liveness"]?.text ?? "", targets: tree["targets"]?.count,
-            holds: tree["holds"]?.count, keys: tree["keys"]?.count, bytes: tree["bytes"]?.count,
+            holds: tree["holds"]?.count, leads: tree["leads"]?.count, keys: tree["keys"]?.count, bytes: tree["bytes"]?.count,
             version: tree["version"]?.text, commit: tree["commit"]?.text, requestsPerSecond: tree["requests_per_second"]?.count,
             p99Microseconds: tree["p99_us"]?.count,
             figures: tree.fields.compactMap { field in

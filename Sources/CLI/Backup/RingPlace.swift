@@ -44,13 +44,18 @@ struct RingPlace {
 
     /// For bulk writes, which then need no forwarding. Behind a tunnel the leader's address may lead nowhere, or to another ring.
     func startingAtLeader() -> RingPlace {
-        guard let leader, leader != servers[0], let line = try? connect(to: leader, patience: .seconds(1)),
-            (try? line.ask("GET", "/cluster")) != nil, let status = (try? line.readAnswer()).flatMap(TorcStatus.init(json:)),
-            status.ring.contains(where: { $0.name == "id" && $0.value == id })
-        else { return self }
+        guard let leader, leader != servers[0], status(at: leader, patience: .seconds(1)) != nil else { return self }
         var place: RingPlace = self
         place.servers = [leader] + servers.filter { $0 != leader }
         return place
+    }
+
+    /// Nil if no node of this ring answers there.
+    func status(at node: NodeAddress, patience: Duration) -> TorcStatus? {
+        guard let line = try? connect(to: node, patience: patience), (try? line.ask("GET", "/cluster")) != nil,
+            let status = (try? line.readAnswer()).flatMap(TorcStatus.init(json:))
+        else { return nil }
+        return status.ring.contains { $0.name == "id" && $0.value == id } ? status : nil
     }
 
     func connect() -> RingLine { RingLine(servers, access, patience: timeout) }

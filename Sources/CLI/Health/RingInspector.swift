@@ -26,20 +26,22 @@ struct RingInspector {
         return answer.response.value.flatMap(JSONReader.read) ?? .null
     }
 
-    /// Nodes may come and go meanwhile, also the one that is asked. Only the timeout or a denied login ends the wait.
-    /// - Parameter obstacle: what else has to be waited for, or nil.
-    func waitUntilSettled(timeout: Duration, _ obstacle: (TorcStatus) -> String?) throws(CLIError) -> TorcStatus {
+    /// Nodes may come and go meanwhile, also the one that is asked. Only the timeout, a denied login or `obstacle` ends the wait.
+    /// - Parameter obstacle: what else has to be waited for, or nil. It throws if waiting cannot help.
+    func waitUntilSettled(
+        timeout: Duration, _ obstacle: (TorcStatus) throws(CLIError) -> String?
+    ) throws(CLIError) -> TorcStatus {
         let end: ContinuousClock.Instant = .now + timeout
         var polls: Int = 0
         while true {
             let failure: CLIError
-            do throws(TorcError) {
-                let status: TorcStatus = try askForStatus()
-                let reason: String? = obstacle(status) ?? status.unrest
+            switch Result(catching: askForStatus) {
+            case .success(let status):
+                let reason: String? = try obstacle(status) ?? status.unrest
                 polls = reason == nil ? polls + 1 : 0
                 if polls == Self.settledPollsMin { return status }
                 failure = CLIError(message: "not settled: \(reason ?? "it has only just calmed down")", code: .keyNotFound)
-            } catch {
+            case .failure(let error):
                 guard error.denial == nil else { throw CLIError(error) }
                 (polls, failure) = (0, CLIError(error))
             }
