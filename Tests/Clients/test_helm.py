@@ -14,6 +14,7 @@ import kubernetes_validate
 import redis
 import yaml
 
+import next_release
 import processes
 import settings
 from certificates import Authority
@@ -146,6 +147,14 @@ class PodCase(unittest.TestCase):
 
     def pod(self, ordinal): return self.cluster.pods[f'torc-{ordinal}']
 
+    def use_next_release(self):
+        """Pods that start from now on speak another peer protocol."""
+        image, folder = self.cluster.image, self.cluster.folder
+        next_release.write_secret(folder / 'next-secret')
+        next_release.write_program(folder / 'next-node', '/next/torc-node', '/next/secret')
+        image |= {'/next/torc-node': image['/programs/torc-node'], '/next/secret': folder / 'next-secret',
+                  '/programs/torc-node': folder / 'next-node'}
+
     def torc(self, *arguments):
         code, output, errors = self.pod(1).run('torc', '-server', 'localhost:6379', '-timeout', f'{SECONDS}s', *arguments)
         self.assertEqual(code, 0, errors + self.cluster.logs())
@@ -260,6 +269,31 @@ class Pods(PodCase):
     def reinstall(self):
         self.delete(0, 1, 2)
         self.start(0, 1, 2)
+
+    def test_upgrade_toAnotherProtocol_needsAtOnceAndLosesNoWrite(self):
+        self.install(QUICK)
+        self.start(0, 1, 2)
+        writer = Writer(Pod(self.cluster, 'app', application(self.resources)), self.cluster.secrets['torc']['password'])
+        self.addCleanup(writer.stop)
+        writer.await_progress()
+        self.use_next_release()
+        self.assertIn('upgrade.atOnce=true', self.hook('pre-upgrade', code=1))
+        self.hook('pre-upgrade', upgrade={'atOnce': True})
+        # Without the hook, a rolling update gets this far.
+        self.delete(2)
+        self.create(2).await_probe('liveness')
+        writer.await_progress()
+        self.assertFalse(self.pod(2).passes('readiness'))
+        self.hook('pre-upgrade', upgrade={'atOnce': True, 'requireSettled': False})
+        # The grace period ends the preStop hooks, which wait for torc-2.
+        for pod in map(self.pod, range(3)): self.assertEqual(pod.terminate(), 0, pod.main.output)
+        self.start(0, 1, 2)
+        self.settled(3)
+        writer.stop()
+        writer.client.connection_pool.disconnect()
+        writer.pod = Pod(self.cluster, 'next-app', application(self.resources))
+        writer.pod.await_probe('startup')
+        self.assertEqual(writer.lost(), [])
 
     def test_ring_withOwnSecretsAndOnlyTLS_servesProbesHooksAndMetrics(self):
         authority = Authority(self.cluster.folder)

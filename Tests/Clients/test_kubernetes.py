@@ -1,11 +1,14 @@
 """The Helm chart on a real API server, with Helm and kubectl. The test plays the kubelet."""
 import json
 import os
+import re
 import signal
 import unittest
 from pathlib import Path
 
 from control_plane import PROGRAMS, ControlPlane
+from pods import SECONDS
+from processes import until
 from test_helm import CHART, HELM, QUICK, PodCase
 
 VALUES = QUICK | {'shutdown': {'drainSeconds': 0, 'stopSeconds': 1}}
@@ -21,7 +24,8 @@ class Kubernetes(PodCase):
     def test_chart_onAnAPIServer_keepsSecretsAndKeys(self):
         self.api = ControlPlane(self.cluster)
         self.addCleanup(self.api.close)
-        for step in self.roll_back_after_a_rotation, self.scale_down_without_helm, self.stop_without_leaving, self.stop_a_hung_node:
+        for step in (self.roll_back_after_a_rotation, self.scale_down_without_helm, self.upgrade_at_once, self.stop_without_leaving,
+                     self.stop_a_hung_node):
             with self.subTest(step.__name__): step()
 
     def roll_back_after_a_rotation(self):
@@ -57,6 +61,42 @@ class Kubernetes(PodCase):
         self.assertEqual(self.torc('MGET', *keys).count('value'), len(keys))
         with self.assertRaisesRegex(RuntimeError, 'Secret.*immutable'): self.apply()
         self.assertEqual(self.api.secret('torc'), self.cluster.secrets['torc'])
+
+    def upgrade_at_once(self):
+        def upgrade(at_once):
+            values = VALUES | {'auth': {'existingSecret': 'torc'}, 'image': {'tag': 'next'}, 'upgrade': {'atOnce': at_once}}
+            notes = self.api.run(HELM, 'upgrade', '--install', 'torc', CHART, '--no-hooks', '--take-ownership', '--force-conflicts',
+                                 '--values=-', given=json.dumps(values))
+
+            def is_observed():
+                stateful_set = self.api.get('statefulset', 'torc')
+                return stateful_set['status']['observedGeneration'] == stateful_set['metadata']['generation']
+            until(is_observed, SECONDS, 'the controller has seen the upgrade')
+            return notes
+
+        def of_pods(field): return [self.api.get('pod', name)['metadata'].get(field) for name in names]
+
+        names = [f'torc-{ordinal}' for ordinal in range(3)]
+        self.api.kubectl('delete', 'pod', 'torc-3', 'torc-4', '--force')
+        self.torc('SET', 'before', 'value')
+        old = of_pods('uid')
+        notes = upgrade(at_once=True)
+        self.assertEqual((of_pods('uid'), of_pods('deletionTimestamp')), (old, [None] * 3))
+        self.api.kubectl(*re.search(r'kubectl (.* delete pod .*)', notes)[1].split(), '--wait=false')
+        self.assertEqual(of_pods('deletionGracePeriodSeconds'), [15] * 3)
+        for hook in [self.pod(ordinal).pre_stop() for ordinal in range(3)]: self.assertEqual(hook.wait(), 0)
+        for pod in map(self.pod, range(3)): self.assertEqual(pod.terminate(), 0, pod.main.output)
+        self.api.kubectl('delete', 'pod', *names, '--force')
+        self.use_next_release()
+        for pod in [self.api.run_pod(name) for name in names]:
+            self.assertEqual(pod.container['image'], 'torc:next')
+            pod.await_probe('readiness')
+        self.settled(3)
+        self.assertEqual(self.torc('GET', 'before'), 'value\n')
+        new = of_pods('uid')
+        upgrade(at_once=False)
+        self.assertEqual((of_pods('uid'), of_pods('deletionTimestamp')), (new, [None] * 3))
+        self.assertEqual(self.api.get('statefulset', 'torc')['status']['updatedReplicas'], 3)
 
     def stop_without_leaving(self):
         for words in 'delete pod torc-2 --wait=false', 'scale statefulset torc --replicas=0', 'delete statefulset torc':

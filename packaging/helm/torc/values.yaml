@@ -52,6 +52,9 @@ upgrade:
   requireSettled: true
   # How long the hook waits for the ring to settle.
   settleSeconds: 120
+  # For a release with another peer protocol: the upgrade restarts no pod, and you then delete all of them together.
+  # Turn it off again afterwards, which restarts nothing.
+  atOnce: false
 
 shutdown:
   # How long a deleted pod keeps running while another node is down or catching up.

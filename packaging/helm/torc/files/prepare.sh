@@ -14,6 +14,12 @@ fi
 
 if $REQUIRE_SETTLED; then settle; fi
 status=$(ring -json STATUS) || fail "Cannot list the ring's nodes. If replicaCount does not shrink, use --no-hooks."
+if $REQUIRE_SAME_PROTOCOL; then
+  ours=$(torc-node -version | grep -oP 'peer protocol \K\d+' || true)
+  theirs=$(grep -oP '"peer_protocol":\K\d+' <<<"$status" | sort -u || true)
+  [ "$ours" = "$theirs" ] || fail "This image speaks another peer protocol than the ring, so its first pod would never become ready." \
+    "No pod was changed. Upgrade with --set upgrade.atOnce=true, and then restart all pods as Helm's notes say."
+fi
 copies=$(grep -oP '"replicas":\K\d+' <<<"$status")
 ordinals=$(grep -oP "\"id\":\"$STATEFUL_SET-\\K\\d+(?=\")" <<<"$status" | sort -rn)
 

@@ -38,6 +38,7 @@ spec:
             - {name: SETTLE_SECONDS, value: {{ quote .Values.upgrade.settleSeconds }}}
             {{- /* A rollback usually follows an upgrade that left a pod down. */}}
             - {name: REQUIRE_SETTLED, value: {{ and .Values.upgrade.requireSettled (eq $hook "pre-upgrade") | quote }}}
+            - {name: REQUIRE_SAME_PROTOCOL, value: {{ and (not .Values.upgrade.atOnce) (eq $hook "pre-upgrade") | quote }}}
             {{- include "torc.clientEnv" . | nindent 12 }}
           resources:
             requests: {cpu: 50m, memory: 64Mi}

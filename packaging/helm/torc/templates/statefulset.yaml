@@ -16,7 +16,8 @@ spec:
   serviceName: {{ include "torc.name" . }}-peers
   # No pod becomes ready alone, so pods that start in order would wait for ever.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  # A rolling update waits for its first pod, which is never ready among nodes of another peer protocol.
+  updateStrategy: {type: {{ if .Values.upgrade.atOnce }}OnDelete{{ else }}RollingUpdate{{ end }}}
   selector:
     matchLabels: {{- include "torc.selector" . | nindent 6 }}
   template:
