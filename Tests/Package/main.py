@@ -17,6 +17,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), '..'
 import redis
 from machines import OPERATOR, Machine, make_bridge, shell
 
+import next_release
 import processes
 from processes import until
 
@@ -174,6 +175,36 @@ def add_machine(first, new, login):
     step('a fourth machine has joined')
 
 
+def pack_next_release(machine):
+    """Returns the path of a package whose nodes speak another peer protocol."""
+    tree = os.path.join(processes.folder('torc-package.'), 'tree')
+    shell(['dpkg-deb', '--raw-extract', machine.path('/root/second.deb'), tree])
+    os.renames(f'{tree}/usr/bin/torc-node', f'{tree}/usr/lib/torc/torc-node')
+    next_release.write_program(f'{tree}/usr/bin/torc-node', '/usr/lib/torc/torc-node', '/usr/lib/torc/secret')
+    next_release.write_secret(f'{tree}/usr/lib/torc/secret')
+    shell(['sed', '-i', 's/^Version: .*/&+next/', f'{tree}/DEBIAN/control'])
+    shell(['dpkg-deb', '-Znone', '--build', tree, f'{tree}.deb'])
+    return f'{tree}.deb'
+
+
+def upgrade_at_once(machines, application):
+    def pids(): return [machine('systemctl show -p MainPID torc') for machine in machines]
+    package, before = pack_next_release(machines[0]), pids()
+    for machine in machines:
+        shutil.copy(package, machine.path('/root/next.deb'))
+        assert documented('torc restart -all') in machine('apt install --yes ./next.deb 2>&1')
+    assert pids() == before
+    application.await_writes()
+    folder, first = processes.folder('torc-package.'), machines[0]
+    for machine in machines: os.symlink(f'/proc/{machine.init}', os.path.join(folder, machine.host))
+    command = documented('torc restart -all').replace('ssh root@$NODE_HOST', f'nsenter -a -t $(basename $(readlink {folder}/$NODE_HOST))')
+    report = shell(first.path('/usr/bin/') + command.replace('torc', f'torc -server {first.host}:8081', 1), env=os.environ | {
+        'TORC_CLIENT_PASSWORD_FILE': first.path('/etc/torc/password'), 'TORC_CLIENT_TLS_CA': first.path('/etc/torc/ca.crt')})
+    assert all(new != old for new, old in zip(pids(), before)), report
+    application.await_writes()
+    step(f'upgraded to another peer protocol. {report.splitlines()[-2]}')
+
+
 def outlast_failures(machine):
     def await_state(unit, state): until(lambda: machine(f'systemctl show --value -p SubState {unit}').strip() == state, 120, f'{unit}: {state}')
     machine('systemctl start --no-block torc-backup')
@@ -225,6 +256,7 @@ def main(base):
             start_archive(machines[0], [machine.host for machine in machines])
             upgrade(machines, login, application)
             add_machine(machines[0], fourth, login)
+            upgrade_at_once([*machines, fourth], application)
             application.is_over.set()
             application.join()
             lost = set(application.acknowledged) - set(map(int, application.client.lrange('numbers', 0, -1)))
