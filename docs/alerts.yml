@@ -2,7 +2,7 @@
 groups:
   - name: torc
     rules:
-      # Zero for each node but gateways; adding it to a metric attaches the label ring_id. Nodes of 0.2.0 have no such label.
+      # Zero for each node but gateways; adding it to a metric attaches the label ring_id.
       - record: torc:ring_id
         expr: 0 * (torc_ring_member == 1) or (0 * torc_ready unless ignoring (ring_id) torc_ring_member)
       - alert: TorcNoMetrics
