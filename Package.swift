@@ -255,11 +255,6 @@ let package = Package(
     cxxLanguageStandard: .cxx17
 )
 
-// scripts/test -all names the test modules that it runs optimized, and so does not compile the others a second time.
-if let wanted = Context.environment["TORC_TEST_MODULES"]?.split(separator: " ") {
-    package.targets.removeAll { $0.isTest && !wanted.contains($0.name[...]) }
-}
-
 /// The names of all targets that this one depends on, directly or not.
 func dependencyNames(of name: String, among targets: [Target]) -> Set<String> {
     var (found, open): (Set<String>, [String]) = ([], [name])

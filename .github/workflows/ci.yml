@@ -1,4 +1,4 @@
-# Runs .ci/run for every change, and builds the Debian package, the tar file and the image for a tag.
+# Runs .ci/run for every change and all tests every night, and builds the Debian package, the tar file and the image for a tag.
 name: CI
 
 on:
@@ -6,18 +6,20 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 45 }}
     container:
       image: swift:6.3-bookworm
       # The tests make network namespaces, loop devices and containers. Podman's storage cannot lie on the job's own overlay.
@@ -36,7 +38,7 @@ jobs:
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          .ci/run
+          ${{ github.event_name == 'schedule' && 'scripts/test -all' || '.ci/run' }}
 
   package:
     if: github.ref_type == 'tag'

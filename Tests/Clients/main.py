@@ -50,7 +50,7 @@ class Verdicts(unittest.TestResult):
 
 def arguments():
     parser = argparse.ArgumentParser('scripts/test-clients', description=__doc__, add_help=True)
-    parser.add_argument('-short', action='store_true', help='what CI has time for')
+    parser.add_argument('-short', action='store_true', help='the sizes that scripts/test uses')
     parser.add_argument('-seed', type=int, default=None, help='of all that is random (default: a fresh one)')
     parser.add_argument('-bin', default=settings.binaries,
                         help='the folder of torc-node (default .build/tests/release)')
@@ -68,6 +68,7 @@ def main():
         print(f'test-clients: there is no torc-node in {settings.binaries}: build it, or give -bin DIR', file=sys.stderr)
         return 2
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP): signal.signal(number, processes.end_by_signal)
+    random.seed(settings.seed)
     print(f'seed {settings.seed}', flush=True)
     names = [name for name in asked.only.split(',') if name] or MODULES
     processes.install(*(module for module in MODULES if module in {name.split('.')[0] for name in names}))

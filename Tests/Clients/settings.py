@@ -3,7 +3,7 @@ import os
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..'))
 
-short = False   # what CI has time for
+short = False   # the sizes that scripts/test uses
 seed = 1
 binaries = os.path.join(ROOT, '.build', 'tests', 'release')
 seconds = None  # of one measurement; None: as long as it should be

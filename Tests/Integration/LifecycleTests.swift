@@ -1,7 +1,7 @@
 import XCTest
 
-/// The life of a node in one ring. Plain `scripts/test` runs it on unoptimized programs, which need about ten times as long for
-/// each slot. So the node takes only a small share, and `RingChangeTests` and `CrashTests` check how long requests wait.
+/// The life of a node in one ring. `scripts/test -all` also runs it on unoptimized programs, which take about ten times as long.
+/// So the node takes only a small share. `RingChangeTests` and `CrashTests` check that no request fails meanwhile.
 final class LifecycleTests: IntegrationTestCase {
     private let patience = Duration.seconds(300)
     private let light = ["-weight", "1"]

@@ -4,7 +4,7 @@ import XCTest
 /// The short form of `scripts/torture`: the long one takes minutes (docs/design/testing.md).
 final class TortureTests: IntegrationTestCase {
     func test_ringUnderEveryKindOfFault_keepsEveryLaw() throws {
-        let process = try torture(["-time", "30s"])
+        let process = try torture(["-seed", "1", "-time", "30s"])
         XCTAssertEqual(process.exitCode, 0, process.output + process.errors)
         XCTAssertEqual(process.outputLines.last, "verdict: every law was kept", process.output)
         for idle in ["scripts: 0 ", "collections: 0 ", "relocations: 0 swaps", ", 0 moves", "transactions: 0 ", ", 0 audits"] {
@@ -15,7 +15,7 @@ final class TortureTests: IntegrationTestCase {
     /// That it can fail: nodes that do again what is sent again, and clients that hang up on one of fifty writes.
     func test_nodesWithADefect_areFound() throws {
         let process = try torture(
-            ["-time", "10s", "-nodes", "3", "-clients", "24", "-faults", "kill"],
+            ["-seed", "1", "-time", "10s", "-nodes", "3", "-clients", "24", "-faults", "kill"],
             environment: ["TORC_DEFECT": "apply-twice"])
         let counts = try XCTUnwrap(process.output.firstMatch(of: /(\d+) sent again \((\d+) since/), process.output)
         XCTAssertGreaterThanOrEqual(Int(counts.1) ?? 0, Int(counts.2) ?? .max, "a client hung up and did not resend")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A model checker for splitting and merging shards. shape_rules.py has the protocol.
 
-    shapes.py          as CI runs it
+    shapes.py          as scripts/test -all runs it
     shapes.py -long    more scopes and walks, for about two minutes
 
 It visits every state of some small scopes, then takes seeded random walks through larger ones. Without a mutant nothing may fail,

@@ -1,112 +1,129 @@
-"""Decides which tests run, and which run side by side: scripts/test runs this once it has built them.
-
-    main.py units DEBUG_FOLDER     the unit tests
-    main.py quick DEBUG_FOLDER     most of those, a ring of real nodes, and a few seeds of the simulator
-    main.py all RELEASE_FOLDER     all but the unit tests, on the programs as they are shipped
-    main.py modules                prints the test modules that `all` needs
-"""
-import glob
+"""Installs what the chosen tests need, builds, runs them side by side, and prints where the time went."""
+import argparse
 import os
 import re
 import signal
 import subprocess
 import sys
+import threading
+import time
 
-from jobs import Job, Runner
+import suite
+from jobs import Job, Lane, Runner, Tier
+from timing import Timing, summary, timed
 
-# Each class runs once: these on optimized programs, without which they are too slow, and all others in the debug build.
-OPTIMIZED_CLASSES = {'SimulatorTests': '.*', 'Integration': '.*', 'HistoryTests': 'KeyHistory(Scale|Property)Tests',
-                     'StorageTests': '(DiskStoreCrash|StoreModel)Tests', 'ReplicationTests': 'ShardLogTests',
-                     'ProtocolTests': 'RESPReaderTests', 'ClusterTests': '(Spreading|RingNode|LargeSlot|Order)Tests'}
-OPTIMIZED = re.compile('|'.join(rf'{module}\.{classes}' for module, classes in OPTIMIZED_CLASSES.items()))
-# The quick run leaves these unit tests to the full one, which makes up for the time that its real nodes take.
-SLOW = re.compile(r'ClusterTests\.(Cut|LongCommand|Settings)Tests|ServerTests\.(ClientsLimits|Links|RedisJobs)Tests'
-                  r'|StorageTests\.(TableModel|MergingBehind|StoreConformance)Tests|CLITests\.BackupChainTests'
-                  r'|MembershipTests\.TargetsPropertyTests')
-# These do not look at the clock, so they can live on the processor time that tests of real processes leave.
-VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Control|Coordination|Membership|Replication|History|Protocol)Tests\.(?!SweepTests)')
-# Started first, so that no worker is left alone with one of them at the end.
-LONG = re.compile(r'.*(Swift Testing|Defect|TargetsProperty|ClusterTests\.)')
-# These keep more than one core busy, so they run one after the other, beside Redis's suite.
-BUSY = re.compile(r'clients\.test_(routing|helm|kubernetes|queues|sentinel_clients|applications|shards|archive|standby)'
-                  r'|Integration\.(Owner|Torture|FullDisk|RingChange)Tests')
-# Busy neighbours can use up their margins: 0.75 s beyond the timeout for a failover, 16 ms for a frame of the page,
-# BullMQ's patience with a long script, and the 2 ms after which a commit notice needs a message of its own.
-ALONE = ('Integration.PauseTests', 'clients.test_board', 'clients.test_long_commands', 'clients.test_wakeups')
-# A ring of three is one shard. These run again with a shard for each slot, as an upgraded ring has.
-PER_SLOT = ('backup', 'caches', 'collections', 'cross_slot', 'databases', 'differential', 'introspection', 'large_scripts', 'plan', 'pubsub',
-            'redis_72', 'relocation', 'retries', 'scripts', 'tracking', 'transactions', 'waiting', 'whole_ring')
+FOLDER, DEBUG_FOLDER = '.build/tests/release', '.build/debug'
+# Unlike the build of scripts/ring, this one has the simulator's mutants, so it has its own folder.
+BUILD = ['-c', 'release', '--scratch-path', '.build/tests', '-Xswiftc', '-enable-testing', '-Xswiftc', '-DDEFECTS',
+         '-Xswiftc', '-warnings-as-errors']
+# It checks exclusive access, which optimized builds do not.
+DEBUG_BUILD = ['-Xswiftc', '-warnings-as-errors']
+# A new machine builds once, and whole modules take a quarter less CPU time than single files. Indexing them needs -num-threads.
+WHOLE_MODULES = ['-Xswiftc', '-wmo', '-Xswiftc', '-num-threads', '-Xswiftc', '1', '-Xswiftc', '-index-ignore-system-modules']
 CORES = len(os.sched_getaffinity(0))
 
 
-def longest_first(jobs: list[Job]) -> list[Job]:
-    return sorted(jobs, key=lambda job: not LONG.match(job.name))
+def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
+    parser = argparse.ArgumentParser('scripts/test', description=__doc__, add_help=False, allow_abbrev=False,
+                                     epilog='Arguments with two dashes, such as --filter ClusterTests, go to swift test instead.')
+    parser.add_argument('-help', '-h', '--help', action='help', help='shows this')
+    choice = parser.add_mutually_exclusive_group()
+    for flag, tiers, text in (('-gate', {Tier.QUICK, Tier.GATE}, 'lint, the quick tests and the core tests, as .ci/run does'),
+                              ('-all', set(Tier), 'the gate and all other tests'),
+                              ('-rest', {Tier.ALL}, 'the part of -all that the gate lacks')):
+        choice.add_argument(flag, dest='tiers', action='store_const', const=tiers, help=text)
+    parser.add_argument('-only', type=re.compile, metavar='PATTERN',
+                        help='only the jobs whose name has a match of this regular expression, from -all unless a tier is given')
+    parser.add_argument('-bin', metavar='DIR', help=f'an optimized build with tests, which is used as it is (default: builds {FOLDER})')
+    parser.add_argument('-debug-bin', metavar='DIR', help=f'the same for the debug build (default: builds {DEBUG_FOLDER} if needed)')
+    parser.add_argument('-list', action='store_true', help='prints the jobs instead of running them')
+    is_for_swift = len(sys.argv) > 1 and sys.argv[1].startswith('--') and sys.argv[1] != '--help'
+    options = parser.parse_args([] if is_for_swift else None)
+    options.tiers = options.tiers or (set(Tier) if options.only else {Tier.QUICK})
+    return options, sys.argv[1:] if is_for_swift else []
 
 
-def swift_classes(folder: str) -> list[Job]:
-    bundle = os.path.join(folder, 'torcPackageTests.xctest')
-    listing = subprocess.run([bundle, '-l'], capture_output=True, text=True, check=True).stdout
-    classes = sorted({line.split('/')[0] for line in listing.splitlines() if '/' in line})
-    # The listing has XCTest's classes only.
-    return [Job('Swift Testing', [bundle, '--testing-library', 'swift-testing']), *(Job(name, [bundle, name]) for name in classes)]
+def start_lanes(runner: Runner, jobs: list[Job]) -> None:
+    lanes = {lane: [job for job in jobs if job.lane is lane] for lane in Lane}
+    runner.run_alone(lanes[Lane.ALONE])
+    serial = runner.start(lanes[Lane.SERIAL], workers=1)
+    busy = runner.start(lanes[Lane.BUSY], workers=1)
+    # Tests in real time have timeouts, so few run at once: two after the busy ones, and a third once the serial lane is done too.
+    runner.start(lanes[Lane.SHARED], workers=3, after=[busy, busy, busy + serial])
+    runner.start(lanes[Lane.IDLE], workers=min(CORES, 3))
 
 
-def client_modules(folder: str) -> list[Job]:
-    names = sorted(os.path.basename(path).removesuffix('.py') for path in glob.glob('Tests/Clients/test_*.py'))
-    command = ['scripts/test-clients', '-short', '-seed', '1', '-bin', folder, '-only']
-    return [*(Job(f'clients.{name}', [*command, name]) for name in names),
-            *(Job(f'clients.test_{name}, -sharding always', ['env', 'TORC_SHARDING=always', *command, f'test_{name}']) for name in PER_SLOT)]
+class Session:
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.folder, self.debug_folder = os.path.abspath(options.bin or FOLDER), os.path.abspath(options.debug_bin or DEBUG_FOLDER)
+        self.runner = Runner()
+        self.phases: list[Timing] = []
 
+    def chosen(self, jobs: list[Job]) -> list[Job]:
+        return [job for job in jobs if job.tier in self.options.tiers and (not self.options.only or self.options.only.search(job.name))]
 
-def unit_jobs(folder: str) -> list[Job]:
-    own = Job('the runner', [sys.executable, '-B', 'Tests/Runner/test_outcome.py'], is_one_test=True)
-    return longest_first([own, *(job for job in swift_classes(folder) if not OPTIMIZED.match(job.name))])
+    def require(self, name: str, *command: str) -> None:
+        """Runs a phase with its output shown, and ends the run if it fails."""
+        began = time.monotonic()
+        process = subprocess.Popen(command)
+        try: _, status, usage = os.wait4(process.pid, 0)
+        except KeyboardInterrupt:
+            process.terminate()
+            raise
+        if status: sys.exit(f'test: {name} failed')
+        self.phases.append(Timing(name, time.monotonic() - began, usage.ru_utime + usage.ru_stime))
 
+    def prepare(self) -> None:
+        """Installs and builds. The optimizer often keeps only one core busy, so the tests' set-up and lint run meanwhile."""
+        setup = sorted({name for job in self.chosen(suite.jobs_without_swift(self.folder)) for name in job.setup})
+        lint = self.chosen([Job('lint', ['scripts/lint'], Tier.GATE, is_one_test=True)])
+        # Only this phase has the terminal, where sudo may ask for a password.
+        self.require('set-up of Debian packages', 'scripts/setup', '-debian', *setup, *(['lint'] if lint else []))
+        others = [Job('set-up of other packages', ['scripts/setup', *setup], is_one_test=True)] if setup else []
+        worker = threading.Thread(target=self.runner.run_alone, args=(others + lint,), daemon=True)
+        worker.start()
+        if not self.options.bin: self.require('optimized build', 'scripts/build', '--build-tests', *BUILD)
+        worker.join()
+        suffix = '' if self.options.bin else ', beside the build'
+        self.phases += [Timing(job.name + suffix, job.seconds, job.cpu_seconds) for job in self.runner.timings]
+        self.runner.timings.clear()
 
-def start_units(runner: Runner, folder: str) -> None:
-    # The compiler is at work meanwhile. Tests with real timeouts get a core of their own, and the others take what is left.
-    jobs = unit_jobs(folder)
-    runner.start([job for job in jobs if not VIRTUAL_TIME.match(job.name)], workers=max(CORES // 2, 1))
-    runner.start([job for job in jobs if VIRTUAL_TIME.match(job.name)], workers=min(CORES, 4), when_idle=True)
+    def jobs(self) -> list[Job]:
+        if not os.path.exists(os.path.join(self.folder, suite.BUNDLE)): sys.exit(f'test: {self.folder} has no build with tests')
+        jobs = suite.all_jobs(self.folder, self.debug_folder)
+        if stale := suite.stale_names(jobs): self.runner.fail(f'Tests/Runner/suite.py names tests that do not exist: {", ".join(stale)}')
+        return self.chosen(jobs)
 
+    def run(self) -> int:
+        with timed('the whole run', self.phases):
+            self.prepare()
+            jobs = self.jobs()
+            if any(job.needs_debug_build for job in jobs) and not self.options.debug_bin:
+                self.require('debug build', 'scripts/build', '--build-tests', *DEBUG_BUILD, *(WHOLE_MODULES if os.environ.get('CI') else []))
+            with timed('tests', self.phases):
+                start_lanes(self.runner, jobs)
+                self.runner.wait()
+        print(summary(self.phases, self.runner.timings))
+        if self.options.tiers == {Tier.QUICK}: print('\nThese were the quick tests. scripts/test -gate and -all run more.')
+        return self.runner.conclude()
 
-def start_quick(runner: Runner, folder: str) -> None:
-    bundle = os.path.join(folder, 'torcPackageTests.xctest')
-    # Unoptimized nodes need all the processor time that they can get.
-    runner.run_alone([Job('real nodes: join, forward, kill -9, hand-off',
-                          ['env', f'TORC_BIN={folder}', bundle, 'Integration.LifecycleTests'])])
-    seeds = [Job(f'simulator, seed {seed}', [os.path.join(folder, 'torc-sim'), '-seed', str(seed), '-time', '5s'], is_one_test=True)
-             for seed in range(1, 4)]
-    runner.start([*seeds, *(job for job in unit_jobs(folder) if not SLOW.match(job.name))], workers=CORES)
-
-
-def start_all(runner: Runner, folder: str) -> None:
-    jobs = [*client_modules(folder), *(job for job in swift_classes(folder) if OPTIMIZED.match(job.name))]
-    runner.run_alone([job for job in jobs if job.name in ALONE])
-    virtual = [job for job in jobs if VIRTUAL_TIME.match(job.name)]
-    real = [job for job in jobs if job not in virtual and job.name not in ALONE]
-    suite = Job("Redis's own suite", ['scripts/test-redis-suite', '-bin', folder, '-nodes', '3', '-spread'],
-                seconds_max=3600, is_one_test=True)
-    instructions = Job('instructions of a request', ['scripts/bench-instructions', '-bin', folder], is_one_test=True)
-    model = Job('the model of splits and merges', [sys.executable, '-B', 'Tests/Models/shapes.py'], is_one_test=True)
-    # Tests in real time have timeouts, so few run at once. The suite sends one command at a time, and mostly waits for syncs.
-    serial = runner.start([suite], workers=1)
-    busy = runner.start([job for job in real if BUSY.match(job.name)], workers=1)
-    # Two workers start after the busy tests, and a third once the suite has ended too. The longest job goes first.
-    runner.start([instructions, *(job for job in real if not BUSY.match(job.name))], workers=3, after=[busy, busy, busy + serial])
-    runner.start(longest_first([*virtual, model]), workers=min(CORES, 4), when_idle=True)
+    def run_swift_test(self, arguments: list[str]) -> int:
+        self.require('set-up', 'scripts/setup', 'torture')
+        self.require('optimized build', 'scripts/build', '--build-tests', *BUILD)
+        os.execvp('swift', ['swift', 'test', '--skip-build', *BUILD, *arguments])
 
 
 def main() -> int:
-    starts = {'units': start_units, 'quick': start_quick, 'all': start_all}
-    if sys.argv[1:] == ['modules']:
-        print(*OPTIMIZED_CLASSES)
+    options, swift_arguments = parse_arguments()
+    session = Session(options)
+    if options.list:
+        for job in session.jobs(): print(f'{job.tier.name.lower():6}{job.lane.name.lower():7}{job.name}')
         return 0
-    if len(sys.argv) != 3 or sys.argv[1] not in starts: sys.exit(__doc__)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    runner = Runner()
-    starts[sys.argv[1]](runner, os.path.abspath(sys.argv[2]))
-    return runner.finish()
+    try: return session.run_swift_test(swift_arguments) if swift_arguments else session.run()
+    except KeyboardInterrupt: return 130
+    finally: session.runner.stop()
 
 
 if __name__ == '__main__': sys.exit(main())

@@ -16,15 +16,12 @@ EXPECTED = re.compile('|'.join([
     r'(StoreMeasurements|TableMeasurements|TidyingTests)\..*: TORC_\w+ says .*',
     # Not a test, but the child process of one.
     r'CrashingWriter\..*: runs only as .*',
-    # Needs a kernel with tracepoints.
-    r'test_wakeups\..*: perf cannot trace system calls here',
     # Left to scripts/test-long.
     r'test_(applications|queues)\..*: (tests the test|about RQ)',
     r'test_backup\..*: it takes a minute',
     r'test_hostile\..*: takes 10,300 connections',
     r'test_secret\..*: takes long',
     r'test_sentinel_clients\..*: the slowest fault: .*',
-    # Needs a build of the first release.
 ]))
 
 

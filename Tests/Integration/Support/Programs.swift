@@ -2,8 +2,7 @@ import Foundation
 
 /// The programs under test: those in the folder that TORC_BIN names, else those of the release build.
 ///
-/// Without optimization a node takes some ten times as long for everything, and the times that the tests hold
-/// it to are those of the real programs. `scripts/test` builds all of it so.
+/// Without optimization a node takes some ten times as long for everything, and the tests' deadlines are meant for optimized programs.
 enum Programs {
     static let node = path("torc-node")
     static let client = path("torc")

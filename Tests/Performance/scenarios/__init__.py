@@ -44,7 +44,7 @@ SCENARIOS: dict[str, Local | Delegated] = {
     'large-slot': Local('writes to a slot of gigabytes, through a join and a failover', 'large_slot'),
     # Its own network namespace keeps everything that it starts away from this machine's network.
     'queues': Delegated('jobs lost in failovers, beside Redis with Sentinel (21 minutes; needs ip, nsenter, /dev/net/tun)',
-                        'queues.measure', '-rounds 1 -faults 1', setup='clients', prefix='unshare --map-root-user --net'),
+                        'queues.measure', '-rounds 1 -faults 1', setup='libraries', prefix='unshare --map-root-user --net'),
     'restart': Local('a restart of one node under full load', 'restart'),
     'sentinel': Delegated('failover pauses of Sentinel clients', 'sentinel_clients.measure', '-runs 1',
                           setup='clients test_sentinel_clients'),

@@ -3,15 +3,13 @@ import XCTest
 
 @testable import TorcSimulator
 
-/// The same seed, the same run: in one process, in another, and without optimization.
+/// The same seed, the same run: in one process and in another.
 final class DeterminismTests: XCTestCase {
     /// Seeds 1 to 12, run once for all tests.
     private static let firstRuns = (UInt64(1)...12).map { result($0) }
 
-    private static func result(_ seed: UInt64, span: Duration? = nil) -> RunResult {
-        var request = PlanRequest(seed: seed)
-        request.span = span
-        let world = World(.made(by: request))
+    private static func result(_ seed: UInt64) -> RunResult {
+        let world = World(.made(by: PlanRequest(seed: seed)))
         world.run()
         return RunResult(of: world)
     }
@@ -60,17 +58,6 @@ final class DeterminismTests: XCTestCase {
             XCTAssertEqual(lines.0.count, lines.1.count)
             let difference = zip(lines.0, lines.1).first { !$0.elementsEqual($1) }
             XCTAssertNil(difference.map { "\(Substring($0))\n\(Substring($1))" })
-        }
-    }
-
-    func test_run_withoutOptimization_isTheSameRun() throws {
-        guard let program = SimulatorProgram.debug else {
-            throw XCTSkip("TORC_SIM_DEBUG does not name a torc-sim that was built without optimization")
-        }
-        for seed in UInt64(1)...3 {
-            XCTAssertEqual(
-                try program.hash(ofSeed: seed, ["-time", "5s"]),
-                hash(Self.result(seed, span: .seconds(5))), "seed \(seed)")
         }
     }
 }

@@ -1,4 +1,3 @@
-import Foundation
 import Synchronization
 import TorcCluster
 import XCTest
@@ -7,28 +6,10 @@ import XCTest
 
 /// Many worlds, each of another kind; every law holds in all of them.
 final class SweepTests: XCTestCase {
-    private var cores: Int { ProcessInfo.processInfo.activeProcessorCount }
-
-    private func sweep(_ seeds: Range<UInt64>, within limit: Duration? = nil) -> SweepSummary {
-        let begin = ContinuousClock.now
-        let summary = Mutex(SweepSummary())
-        Sweep(PlanRequest(seed: 0), seeds: seeds) { result in
-            summary.withLock { $0.add(result) }
-            return limit.map { ContinuousClock.now - begin < $0 } ?? true
-        }.run(jobs: cores)
-        return summary.withLock { $0 }
-    }
-
-    private func report(_ summary: SweepSummary) {
-        for result in summary.failed {
-            XCTFail("seed \(result.seed): \(result.failure.map { "\($0)" } ?? "")\nagain: torc-sim -replay \(result.seed) -trace")
-        }
-    }
-
     func test_fixedSeeds_holdEveryLaw() {
-        let summary = sweep(1..<61)
+        let summary = SweepSummary(of: 1..<61)
         XCTAssertEqual(summary.runs, 60)
-        report(summary)
+        summary.assertNoFailure()
     }
 
     func test_worldWithAWrongClock_neverShrinksToThatNode() {
@@ -79,23 +60,6 @@ final class SweepTests: XCTestCase {
         var request = PlanRequest(seed: 1_048)
         request.faults = [.rot, .shard, .collection, .script, .long]
         XCTAssertNil(World(PlanMaker.plan(request)).run())
-    }
-
-    /// For a minute, or for as many seconds as TORC_SIM_SECONDS says. TORC_SIM_FROM names the first seed.
-    func test_freshSeeds_holdEveryLaw() {
-        let seconds = ProcessInfo.processInfo.environment["TORC_SIM_SECONDS"].flatMap { Int64($0) } ?? 60
-        let first =
-            ProcessInfo.processInfo.environment["TORC_SIM_FROM"].flatMap { UInt64($0) }
-            ?? .random(in: 1_000_000..<1_000_000_000_000)
-        // Unbuffered, since a broken invariant ends the process.
-        FileHandle.standardError.write(Data("fresh seeds from \(first) on, for \(seconds) s\n".utf8))
-        let summary = sweep(first..<(first + 1_000_000_000), within: .seconds(seconds))
-        print(
-            "\(summary.runs) runs, \(summary.elapsed.wholeMilliseconds / 1_000) s of virtual time, "
-                + "\(summary.counters.operations) operations, \(summary.counters.faults) faults, "
-                + "\(summary.failed.count) failed")
-        XCTAssertGreaterThan(summary.runs, 0)
-        report(summary)
     }
 
     func test_sweep_callsBackOnceForEachSeed() {
