@@ -6,7 +6,6 @@ import contextlib
 import os
 import signal
 import sys
-from pathlib import Path
 
 import processes
 from processes import until
@@ -48,24 +47,14 @@ def await_jobs(workers, count):
     until(lambda: all(len(worker.acknowledged) >= goal for worker, goal in zip(workers, goals)), SECONDS, 'all clients make progress')
 
 
-def is_blocked_by_journal(node):
-    """If the disk stops amid a commit of ext4's journal, the next direct write blocks the node's loop (docs/design/storage.md)."""
-    path = Path(f'/proc/{node.pid}/stack')
-    stack = path.read_text() if path.exists() else ''
-    return 'io_submit' in stack and 'jbd2' in stack
-
-
 def check(site, fault):
-    """False if the node was silent, and so its reports could not be checked."""
     groups = site.start_workers()
     workers = [worker for group in groups.values() for worker in group]
     await_jobs(workers, 10)
     with HALF_BROKEN[fault](site.machines, site.victim):
         until(lambda: is_replaced(site), SECONDS, 'other nodes lead')
         until(lambda: site.victim.name in site.status()['summary'].split('.')[0], SECONDS, 'STATUS names the node')
-        is_silent = fault == 'stuck-disk' and is_blocked_by_journal(site.victim)
-        if is_silent: until(lambda: f'{site.victim.name} is down. All keys are served.' in site.status()['summary'], SECONDS, 'it is down')
-        elif fault in REPORTS: check_reports(site, *REPORTS[fault])
+        if fault in REPORTS: check_reports(site, *REPORTS[fault])
         pool = groups['sentinel'][0].client.connection_pool
         until(lambda: (pool.master_address or site.victim.address) != site.victim.address, SECONDS, 'Sentinel clients have moved')
         await_jobs(workers, 50)
@@ -76,15 +65,16 @@ def check(site, fault):
     refused = [request for worker in workers for request in worker.requests if 'no room' in (request.error or '')]
     assert not refused, f'{len(refused)} writes were refused, first {refused[:5]}'
     with site.reader() as reader: assert not any(worker.lost(reader) for worker in workers)
-    return not is_silent
 
 
 def main(binaries, count):
     for number in (signal.SIGINT, signal.SIGTERM): signal.signal(number, processes.end_by_signal)
-    with contextlib.closing(TorcSite(binaries, int(count))) as site:
+    # If a disk stops amid a commit of ext4's journal, the node's loop blocks (docs/design/storage.md). The node is then silent
+    # like a paused one, and reports nothing. Without a journal it always sees that its syncs are stuck.
+    with contextlib.closing(TorcSite(binaries, int(count), has_journal=False)) as site:
         for fault in HALF_BROKEN:
             print(fault, flush=True)
-            assert any(check(site, fault) for _ in range(3)), 'the node was silent each time'
+            check(site, fault)
 
 
 if __name__ == '__main__': main(*sys.argv[1:])

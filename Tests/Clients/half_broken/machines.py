@@ -20,12 +20,12 @@ class Disk:
 
     MEBIBYTES = 2048
 
-    def __init__(self):
+    def __init__(self, has_journal):
         root = processes.folder('torc-disk.')
         self.outer, self.inner = os.path.join(root, 'outer'), os.path.join(root, 'inner')
         for image, mount, size in ((f'{root}/image', self.outer, 2 * self.MEBIBYTES), (f'{self.outer}/image', self.inner, self.MEBIBYTES)):
-            shell('truncate -s "$3"M "$1"; mkfs.ext4 -q -m 0 -E lazy_journal_init "$1"; mkdir "$2"; mount -o loop,noinit_itable "$1" "$2"',
-                  image, mount, str(size))
+            shell('truncate -s "$3"M "$1"; mkfs.ext4 -q -m 0 -E lazy_journal_init -O "$4" "$1"; mkdir "$2"; '
+                  'mount -o loop,noinit_itable "$1" "$2"', image, mount, str(size), 'has_journal' if has_journal else '^has_journal')
         self.path = os.path.join(self.inner, 'data')
         os.mkdir(self.path)
 
@@ -53,7 +53,7 @@ class Machines:
 
     subnets = itertools.count(1)
 
-    def __init__(self, count, fragile_disks=1):
+    def __init__(self, count, fragile_disks=1, has_journal=True):
         """The first machines get disks that can be damaged."""
         if ip((), 'route show'): raise RuntimeError('this changes routes, so it needs a network namespace of its own')
         self.subnet, self.helpers = next(self.subnets), []
@@ -64,7 +64,7 @@ class Machines:
               'echo 1 >conf/$1/accept_local; echo 0 >ip_early_demux', self.device)
         ip((), 'link set lo up', f'link set {self.device} up', f'address add {self.router}/32 dev lo',
            f'route replace default dev {self.device} src {self.router} table {DAMAGE_TABLE}')
-        self.disks = [Disk() for _ in range(fragile_disks)]
+        self.disks = [Disk(has_journal) for _ in range(fragile_disks)]
         self.machines = []
         for _, disk in itertools.zip_longest(range(count), self.disks): self.add(disk)
 

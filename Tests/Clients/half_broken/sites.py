@@ -53,8 +53,8 @@ class MasterWatch(threading.Thread):
 class TorcSite:
     """A ring with default flags, and a gateway on the clients' machine."""
 
-    def __init__(self, binaries, count, fragile_disks=1):
-        self.machines = Machines(count, fragile_disks)
+    def __init__(self, binaries, count, fragile_disks=1, has_journal=True):
+        self.machines = Machines(count, fragile_disks, has_journal)
         self.ring = RingOnMachines(binaries, self.machines.machines, sentinel_name=MASTER_NAME)
         self.choose_victim(self.ring.nodes[0])
         self.ring.order('MOVE', 'db0', self.victim.name)
