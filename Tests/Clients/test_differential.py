@@ -1,7 +1,6 @@
 """Tens of thousands of commands go to Torc and to redis-server; the replies are the same, byte for byte, but for what
 allowed.py lists."""
 import os
-import time
 import unittest
 
 import allowed
@@ -13,10 +12,9 @@ from differ import Differ
 
 def compare(test, addresses, count, is_over=lambda: False):
     differ = Differ(targets.oracles(), addresses, lambda text: print(text, flush=True))
-    end = time.monotonic() + settings.amount(60, 1200)
     done = 0
     for seed in range(settings.seed, settings.seed + count):
-        if time.monotonic() > end or is_over(): break
+        if is_over(): break
         case = cases.make(seed)
         # A redis-server that is no cluster has other replies to what is about slots.
         if case.oracle == 'cluster' and not targets.is_torc(): continue
