@@ -1,5 +1,6 @@
 """Servers as processes: a real redis-server, and rings of torc-node. All end with the run, by their process ids."""
 import atexit
+import contextlib
 import json
 import os
 import shutil
@@ -98,6 +99,19 @@ def until(condition, seconds, what):
         caller = sys._getframe(1)
         print(f'close call: {seconds - left:.1f} of {seconds} s at {os.path.basename(caller.f_code.co_filename)}:{caller.f_lineno}', flush=True)
     return value
+
+
+@contextlib.contextmanager
+def stopped(*nodes):
+    """Holds these servers with SIGSTOP."""
+    def state(node):
+        with open(f'/proc/{node.pid}/stat') as file: return file.read().split()[2]
+    for node in nodes: os.kill(node.pid, signal.SIGSTOP)
+    try:
+        until(lambda: all(state(node) == 'T' for node in nodes), 10, 'they stand')
+        yield
+    finally:
+        for node in nodes: os.kill(node.pid, signal.SIGCONT)
 
 
 class Server:

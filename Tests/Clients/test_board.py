@@ -14,7 +14,7 @@ SLOTS = 16384
 
 @unittest.skipUnless(settings.target == 'torc', 'redis-server has no page')
 @unittest.skipIf(browser.missing(), 'chromium and chromedriver (Debian package chromium-driver) are not installed')
-class BoardTests(unittest.TestCase):
+class Staged(unittest.TestCase):
     @classmethod
     def setUpClass(cls): cls.browser = Browser()
 
@@ -29,6 +29,8 @@ class BoardTests(unittest.TestCase):
         self.browser.open(server.url)
         return stage
 
+
+class BoardTests(Staged):
     def test_each_state_of_the_ring_is_said(self):
         says, stage = self.browser.until_text, self.open(Stage(1))
         says('One node, and it is well, but all keys have fewer than 3 copies')
@@ -111,29 +113,12 @@ class BoardTests(unittest.TestCase):
         self.browser.run('location.hash = "#key=%FF%00"; location.reload()')
         self.browser.until_text('no text', '#found pre')
 
-    def test_a_hundred_nodes_move_smoothly(self):
+    def test_a_failure_among_a_hundred_nodes_is_said(self):
         stage = self.open(Stage(100), interval=1)
         self.browser.until_text('All 100')
-        # Not in the time of day: other tests take their part of the processors.
-        self.browser.devtools('Performance.enable', timeDomain='threadTicks')
-
-        def measures():
-            return {item['name']: item['value'] for item in self.browser.devtools('Performance.getMetrics')['metrics']}
-
-        before = measures()
         stage.nodes['server7']['liveness'] = 'dead'
         stage.place()
-        # As many frames as a second has, however long they take here.
-        self.browser.run('''
-            let frames = 0;
-            return new Promise(done => {
-                const count = () => { frames += 1; if (frames < 60) requestAnimationFrame(count); else done(); };
-                count();
-            });''')
-        busy = (measures()['TaskDuration'] - before['TaskDuration']) / 60 * 1000
-        print(f'a frame takes {busy:.1f} ms of the page', flush=True)
         self.browser.until_text('server7 is down. All keys are served')
-        self.assertLess(busy, 16)
 
 
 @unittest.skipUnless(settings.target == 'torc', 'redis-server has no page')

@@ -1,8 +1,6 @@
 """redis-py: what it sends on its own, pools, pipelines, large values, timeouts, and connections that end."""
-import contextlib
 import json
 import os
-import signal
 import socket
 import threading
 import time
@@ -14,7 +12,7 @@ from redis.retry import Retry
 
 import settings
 import targets
-from processes import LARGE, VALUE_MAX, Redis, Ring, until
+from processes import LARGE, VALUE_MAX, Redis, Ring, stopped
 
 
 def client(number=0, **more):
@@ -206,7 +204,6 @@ class Connections(unittest.TestCase):
             begun = time.monotonic()
             self.assertEqual(r.wait(99, 200), replicas)
             self.assertGreaterEqual(time.monotonic() - begun, 0.15)
-            self.assertLess(time.monotonic() - begun, 10)
 
     def test_a_connection_that_another_one_kills_is_made_again(self):
         with client(single_connection_client=True) as r, client() as other:
@@ -217,19 +214,11 @@ class Connections(unittest.TestCase):
             self.assertNotEqual(r.client_id(), number)
 
     def test_a_server_that_sleeps_is_a_timeout_and_works_again_after_it(self):
-        def answer(command, *args):
-            """The first reply that comes in time: a busy machine may exceed the short timeout too."""
-            def attempt():
-                with contextlib.suppress(redis.TimeoutError): return [command(*args)]
-            return until(attempt, 20, 'the server answers')[0]
-
         alone = Redis() if not targets.is_torc() else Ring(settings.binaries, 1, '-replicas', '1').nodes[0]
-        with redis.Redis(*alone.address, socket_timeout=0.3, retry=Retry(NoBackoff(), 0)) as r:
-            self.assertIs(answer(r.set, 'a', 'x'), True)
-            os.kill(alone.pid, signal.SIGSTOP)
-            try:
-                with self.assertRaises(redis.TimeoutError): r.get('a')
-            finally:
-                os.kill(alone.pid, signal.SIGCONT)
-            self.assertEqual(answer(r.get, 'a'), b'x')
+        with redis.Redis(*alone.address, socket_timeout=30, retry=Retry(NoBackoff(), 0), single_connection_client=True) as r:
+            self.assertIs(r.set('a', 'x'), True)
+            with stopped(alone):
+                r.connection.send_command('GET', 'a')
+                with self.assertRaises(redis.TimeoutError): r.connection.read_response(timeout=0.3)
+            self.assertEqual(r.get('a'), b'x')
         alone.end()

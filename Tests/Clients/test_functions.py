@@ -14,7 +14,7 @@ import redis
 import processes
 import settings
 import targets
-from test_pubsub import stopped
+from processes import stopped
 from wire import Errand, Link, encode, exchange, tree
 
 HEAD = '#!lua name=lib\n'

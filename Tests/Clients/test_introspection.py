@@ -189,8 +189,10 @@ class Introspection(unittest.TestCase):
         for node in nodes: node.close()
 
     def test_time_is_that_of_the_machine(self):
+        before = time.time()
         seconds, micros = client().time()
-        self.assertLess(abs(seconds + micros / 1e6 - time.time()), 5)
+        # A node reads its clock once a turn.
+        self.assertTrue(before - 5 < seconds + micros / 1e6 < time.time() + 1, (before, seconds))
 
     def listed(self):
         """Every command that Torc has, with those beneath others, and the same of Redis."""

@@ -89,7 +89,8 @@ class LargeJobs(Case):
                     0, backlog)
 
         async def work():
-            options = {'connection': 'redis://{host}:{port}/1'.format(**client.connection_pool.connection_kwargs)}
+            # With redis-py's default timeout, a slow script would be sent again.
+            options = {'connection': {name: client.connection_pool.connection_kwargs[name] for name in ('host', 'port', 'db', 'socket_timeout')}}
             queue, ended = bullmq.Queue('q', options), asyncio.get_running_loop().create_future()
 
             async def process(job, token): return 'done'

@@ -1,18 +1,16 @@
 """Publish and subscribe, events of keys, SLOWLOG, LATENCY and MONITOR: beside redis-server, and in a ring with faults."""
-import contextlib
 import functools
 import os
 import random
 import re
 import select
-import signal
 import unittest
 
 import redis
 
 import settings
 import targets
-from processes import HOST, Redis, Ring, newer_oracle, run, until
+from processes import HOST, Redis, Ring, newer_oracle, run, stopped, until
 from wire import CLOSED, Errand, Link, encode, exchange, tree
 
 EVENTS = 'notify-keyspace-events'
@@ -55,18 +53,6 @@ def alone(): return Ring(settings.binaries, 1, '-debug-command').nodes[0]
 
 @functools.cache
 def oracle(): return Redis('--databases', '256', '--enable-debug-command', 'yes', program=newer_oracle('redis-7.2'))
-
-
-@contextlib.contextmanager
-def stopped(*nodes):
-    def state(node):
-        with open(f'/proc/{node.pid}/stat') as file: return file.read().split()[2]
-    for node in nodes: os.kill(node.pid, signal.SIGSTOP)
-    try:
-        until(lambda: all(state(node) == 'T' for node in nodes), 10, 'they stand')
-        yield
-    finally:
-        for node in nodes: os.kill(node.pid, signal.SIGCONT)
 
 
 @unittest.skipUnless(targets.is_torc(), 'about Torc')

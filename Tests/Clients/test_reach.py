@@ -4,7 +4,6 @@ import os
 import select
 import shutil
 import socket
-import time
 import unittest
 
 import redis
@@ -137,12 +136,9 @@ class ReachTests(unittest.TestCase):
         until(lambda: b'blocked_clients:1' in self.a.ask('INFO', 'clients')[1], 20, 'the client blocks')
         bystander, writer = self.link(self.b, b'PING'), self.link(self.a, b'PING')
         for other in (self.b, self.c): self.ring.cut(self.a, other)
-        begun = time.monotonic()
 
         self.assertRegex(writer.ask(b'INCR', b'unsure'), rb'^-UNAVAILABLE')
         for link in (idle, subscriber, waiter, writer): until(lambda link=link: is_closed(link), 20, 'the connection is closed')
-        # The simulator checks the 2 s. This machine may be busy.
-        self.assertLess(time.monotonic() - begun, 5)
         for method in ('GET', 'HEAD', 'OPTIONS'): self.assertEqual(fetch(self.a, method, '/healthz')[0], 503, method)
         self.assertLessEqual({'torc_ready 0', 'torc_cut_off 1'}, set(fetch(self.a, 'GET', '/metrics')[1].splitlines()))
         self.assertIn('not heard from n2, n3', until(lambda: self.link_warnings(self.a), 30, 'STATUS has a warning')[0])

@@ -3,7 +3,6 @@ import itertools
 import os
 import signal
 import sys
-import time
 import unittest
 
 import settings
@@ -11,10 +10,9 @@ import targets
 from processes import HOST, Node, Ring, Server, free_ports, run, until
 from wire import CLOSED, SILENT, Errand, Link, encode, exchange
 
-# go-redis 9 resends a whole pipeline, up to three times, if its first reply begins with one of these or its replies take 3 s.
+# go-redis 9 resends a whole pipeline, up to three times, if its first reply begins with one of these. It also does
+# so if the replies take 3 s, which deadlines.py checks.
 GO_REDIS_RETRIES = (b'-LOADING ', b'-READONLY ', b'-MASTERDOWN ', b'-CLUSTERDOWN ', b'-TRYAGAIN ', b'-NOREPLICAS ', CLOSED, SILENT)
-GO_REDIS_TIMEOUT = 3
-JEDIS_TIMEOUT = 2
 
 # Runs in a process of its own, with the redis-py 5 that arq uses.
 CLUSTER_PIPELINE = '''
@@ -37,16 +35,8 @@ def pipeline(address, lines, timeout=20):
     finally: link.close()
 
 
-def go_redis_pipeline(address, lines, order=None):
-    setup = [f'CLIENT PIPELINE-ORDER {order}'] if order else []
-    for _ in range(4):
-        replies = pipeline(address, setup + lines, GO_REDIS_TIMEOUT)[len(setup):]
-        if not replies[0].startswith(GO_REDIS_RETRIES) and replies[-1] not in (CLOSED, SILENT): break
-    return replies
-
-
 @unittest.skipUnless(targets.is_torc(), 'about Torc')
-class PartialOutage(unittest.TestCase):
+class Outage(unittest.TestCase):
     """One copy of each key, and one node of three is dead."""
 
     @classmethod
@@ -63,28 +53,39 @@ class PartialOutage(unittest.TestCase):
 
     def value(self, key): return self.node.ask('GET', key)[1]
 
+    def go_redis_pipeline(self, lines, order=None):
+        """Returns the replies, which must not make go-redis send the pipeline again."""
+        setup = [f'CLIENT PIPELINE-ORDER {order}'] if order else []
+        replies = pipeline(self.node.address, setup + lines)[len(setup):]
+        self.assertFalse(replies[0].startswith(GO_REDIS_RETRIES), replies[0])
+        self.assertNotIn(replies[-1], (CLOSED, SILENT))
+        return replies
+
+
+class PartialOutage(Outage):
     def test_go_redis_does_not_repeat_a_pipeline(self):
-        replies = go_redis_pipeline(self.node.address, [f'INCR {self.dead}', f'INCR {self.live}go'], 'per-key')
+        replies = self.go_redis_pipeline([f'INCR {self.dead}', f'INCR {self.live}go'], 'per-key')
         self.assertEqual(self.value(f'{self.live}go'), b'1')
         self.assertRegex(replies[0], b'^-UNAVAILABLE .*; nothing was done\r\n$')
 
     def test_nor_one_in_strict_order_whose_later_commands_have_waited_out_the_deadline(self):
-        replies = go_redis_pipeline(self.node.address, [f'INCR {self.live}strict', f'INCR {self.dead}', f'INCR {self.live}strict'], 'strict')
+        replies = self.go_redis_pipeline([f'INCR {self.live}strict', f'INCR {self.dead}', f'INCR {self.live}strict'], 'strict')
         self.assertEqual(self.value(f'{self.live}strict'), b'1')
         self.assertRegex(replies[1], b'^-UNAVAILABLE .*; nothing was done\r\n$')
         self.assertIn(b'an earlier command of this pipeline timed out', replies[2])
 
-    def test_a_long_pipeline_is_answered_before_go_redis_gives_up(self):
+    def test_a_long_pipeline_waits_for_one_deadline_only(self):
         # A PUBLISH waits for the commands before it, so each INCR would get a deadline of its own.
         lines = [f'INCR {self.live}long'] + [f'INCR {self.dead}', 'PUBLISH news x'] * 10
-        replies = go_redis_pipeline(self.node.address, lines)
+        replies = self.go_redis_pipeline(lines)
         self.assertEqual(self.value(f'{self.live}long'), b'1')
         self.assertIn(b'an earlier command of this pipeline timed out', replies[-2])
 
     def test_a_pipeline_that_exceeds_the_read_buffer_waits_for_one_deadline_only(self):
         lines = [f'INCR {self.live}large'] + [f'HSET {self.dead} field {"v" * 1000}'] * 600
-        go_redis_pipeline(self.node.address, lines)
+        replies = self.go_redis_pipeline(lines)
         self.assertEqual(self.value(f'{self.live}large'), b'1')
+        self.assertIn(b'an earlier command of this pipeline timed out', replies[-1])
 
     def test_a_connection_serves_new_commands_after_a_pipeline_timed_out(self):
         link = Link(self.node.address)
@@ -92,13 +93,8 @@ class PartialOutage(unittest.TestCase):
         exchange([Errand(link, [(encode([b'INCR', self.dead.encode()]) + encode([b'PUBLISH', b'news', b'x'])) * 6], 12)])
         self.assertEqual(link.ask(b'INCR', f'{self.live}after'.encode()), b':1\r\n')
 
-    def test_a_single_command_may_be_retried_and_is_answered_before_jedis_gives_up(self):
-        def timed():
-            begun = time.monotonic()
-            self.assertRegex(pipeline(self.node.address, [f'INCR {self.dead}'])[0], b'^-TRYAGAIN unavailable: ')
-            return time.monotonic() - begun
-        # A busy machine may delay any one reply.
-        self.assertTrue(any(timed() < JEDIS_TIMEOUT for _ in range(5)))
+    def test_a_single_command_may_be_retried(self):
+        self.assertRegex(pipeline(self.node.address, [f'INCR {self.dead}'])[0], b'^-TRYAGAIN unavailable: ')
 
     def test_a_write_to_several_slots_changes_none_if_one_is_down(self):
         self.node.ask('SET', f'{self.live}whole', 0)

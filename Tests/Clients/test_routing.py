@@ -310,10 +310,9 @@ class Keyspace(unittest.TestCase):
         self.assertEqual(r.dbsize(), 99)
 
     def test_wait_without_a_write_counts_who_is_there(self):
-        clients = self.clients()
-        begun = time.monotonic()
-        self.assertEqual(clients[1].wait(1, 5000), 2)
-        self.assertLess(time.monotonic() - begun, 4)
+        self.clients()
+        # Without a timeout, so only the count can end it.
+        self.assertEqual(targets.ring().nodes[1].ask('WAIT', 1, 0), (':', b'2'))
 
     def test_cluster_mode_is_said_as_redis_says_it(self):
         ring = self.ring('-redis-cluster')

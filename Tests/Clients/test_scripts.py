@@ -8,8 +8,7 @@ import redis
 
 import settings
 import targets
-from processes import until
-from test_pubsub import stopped
+from processes import stopped, until
 
 
 @unittest.skipUnless(targets.is_torc(), 'about Torc')

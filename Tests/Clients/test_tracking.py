@@ -16,8 +16,7 @@ from redis.connection import CacheProxyConnection
 
 import settings
 import targets
-from processes import HOST, Gateway, Ring, until
-from test_pubsub import stopped
+from processes import HOST, Gateway, Ring, stopped, until
 from wire import Errand, Link, encode, exchange, tree
 
 EVERYTHING = None

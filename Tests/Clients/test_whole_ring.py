@@ -7,8 +7,8 @@ import bullmq
 import redis
 
 import targets
-from processes import until
-from test_pubsub import Case, stopped, value
+from processes import stopped, until
+from test_pubsub import Case, value
 from wire import CLOSED, SILENT, Errand, exchange
 
 
@@ -150,17 +150,13 @@ class WholeRing(Case):
                 self.assertEqual(len(client.acl_log(2)), 2)
         self.assertEqual((self.client(self.there).do('ACL LOG RESET'), self.admin.do('ACL LOG')), (b'OK', []))
 
-    def test_a_node_that_stands_is_left_out_and_not_waited_for(self):
-        def seconds(command):
-            begin = time.monotonic()
-            self.admin.do(command)
-            return time.monotonic() - begin
-        number = self.client(self.there).do('CLIENT ID')
+    def test_a_node_that_stands_is_left_out(self):
+        number, hidden = (self.client(node).do('CLIENT ID') for node in (self.there, self.third))
         self.addCleanup(targets.ring().await_settled)
         with stopped(self.third):
-            self.assertLess(seconds('INFO clients'), 0.45)
-            self.assertIn(number, ids(self.admin.do('CLIENT LIST')))
-            until(lambda: seconds('CLIENT LIST') < 0.25, 5, 'the node is not waited for')
+            self.assertGreater(field(self.admin, 'connected_clients'), 0)
+            listed = ids(self.admin.do('CLIENT LIST'))
+        self.assertEqual(listed & {number, hidden}, {number})
 
     def test_a_node_that_redirects_answers_for_itself(self):
         number = self.client(self.there).do('CLIENT ID')

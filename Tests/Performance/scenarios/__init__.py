@@ -31,6 +31,8 @@ SCENARIOS: dict[str, Local | Delegated] = {
     'cold-keys': Local('a ring that holds more data than -memory', 'cold_keys'),
     'cross-slot': Delegated('transactions across slots, beside the same work in one slot (4 minutes)', 'queues.cross_slot', '-runs 1',
                             setup='clients', has_bin_flag=False),
+    'deadlines': Delegated("limits on time: timeouts, errors before clients give up, a frame of the dashboard, a SET's wake-ups", 'deadlines',
+                           '-short', setup='clients deadlines'),
     'degraded': Delegated('a half-broken leader, beside Redis with Sentinel (12 minutes; needs root, loop devices, /dev/net/tun)',
                           'half_broken.measure', '-stores 3 delay', setup='clients test_degraded redis', prefix='unshare --net --mount'),
     'flush': Local('FLUSHDB and FLUSHALL', 'flush'),

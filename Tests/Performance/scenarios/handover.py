@@ -13,6 +13,8 @@ backup           SIGSTOP of a node, waits of the slots that it only backs up
 Load: -connections connections to nodes that live on, each with a key of its own (its own slot), a SET or GET
 of 100 bytes every -pace ms, however long the answers take. A wait is from sending to the answer; so the
 longest wait of one connection is about how long its slot was out of service.
+
+It exits with 1 if a request fails or waits for 2 s while a node is killed, paused or stopped, leaves, or joins empty.
 """
 import argparse
 import collections
@@ -41,6 +43,8 @@ from .harness import FORK, SLOTS, BadArgument, JoinedRing, connect, log_of, posi
 
 SHORT = {'events': ['kill3', 'join1'], 'quiet': 0.5, 'mib': 2, 'away': 1}
 CLOSED = r'(\d+) slots (kept|given away|taken over), closed for (\d+) ms \(median\), (\d+) ms \(p99\), (\d+) ms at most'
+WAIT_SECONDS_MAX = 2
+LIMITED = re.compile(r'(kill|pause|stop|leave|join)\d')
 
 options: argparse.Namespace
 collected: dict[str, list[dict[str, float]]] = {}  # the figures of each repetition
@@ -423,3 +427,6 @@ def run(asked: argparse.Namespace) -> None:
         text = ' '.join(f'{key} {value:.2f} s' if key == 's' else f'{key} {value}' if key == 'errors' else f'{key} {value * 1000:.1f} ms'
                         for key, value in medians.items())
         print(f'median of {len(lines)}, {name}: {text}')
+    late = [name for name, lines in collected.items()
+            if LIMITED.fullmatch(name) and any(line['errors'] or line['longest'] >= WAIT_SECONDS_MAX for line in lines)]
+    if late: raise Failed(f'a request failed or waited for {WAIT_SECONDS_MAX} s in {", ".join(late)}')
