@@ -32,7 +32,7 @@ final class Scenario {
     private var output: [String] = []
 
     init() {
-        for node in nodes { start(node).bootstrap.found([shard.firstSlot]) { _ in nodes.map(\.member) } }
+        for node in nodes { start(node).bootstrap.found([shard.firstSlot], asOneShard: true) { _ in nodes.map(\.member) } }
         for node in nodes { connect(node) }
         run(milliseconds: 100)
     }
@@ -68,8 +68,10 @@ final class Scenario {
     }
 
     private func start(_ node: Node) -> Replicator {
+        var settings = ReplicatorSettings()
+        settings.slotCount = 1
         let replicator = Replicator(
-            member: node.member, store: node.store, outbox: node, settings: ReplicatorSettings(), seed: 1, now: now)
+            member: node.member, store: node.store, outbox: node, settings: settings, seed: 1, now: now)
         node.store.syncTime = { .zero }
         node.replicator = replicator
         return replicator

@@ -69,7 +69,10 @@ final class ChecksTests: XCTestCase {
     }
 
     func test_write_answeredWithTheVersionOfAnother_isReported() throws {
-        let ring = ring([.one(.set), .one(.set)])
+        // A write that may be sent again has its client's request id.
+        let named = ClientOperation(
+            kind: .set, keyKind: .register, key: 0, consistency: .quorum, pause: .zero, node: 0, retries: 1, patience: nil)
+        let ring = ring([.one(.set), named])
         begin(2, in: ring)
         XCTAssertEqual(answer(2, written(try model(ring).committedEnd), in: ring), .answer)
     }
@@ -85,7 +88,7 @@ final class ChecksTests: XCTestCase {
         begin(3, in: ring)
         let model = try model(ring)
         let place = try XCTUnwrap(model.committed.values.first { $0.keyIndex == 1 }?.entry)
-        let first = try XCTUnwrap(place.entry(of: place.key, in: Slot(key: [])))
+        let first = try XCTUnwrap(place.entry(of: ring.world.keys[0], in: model.slot))
         XCTAssertEqual(answer(3, .found(first), in: ring), .stale)
     }
 

@@ -15,7 +15,7 @@ final class PremiseTests: XCTestCase {
 
     /// No write may be called forgotten, which holds only while a shard has room for the marks of all clients.
     func test_namedTransactions_comeFromFourOrigins() {
-        let world = makeWorld([.across, .reshape])
+        let world = makeWorld([.across])
         var ids: Set<RequestID> = []
         world.onMessage = { message, _, _ in
             guard case .request(let sent) = message, case .procedure = sent.operation, sent.request.isNamed,
@@ -31,7 +31,7 @@ final class PremiseTests: XCTestCase {
 
     /// - Returns: a ring at rest, at a moment when a mark of the change feed has not reached all copies.
     private func makeWorldAmidAMark() -> World {
-        let world = makeWorld([.across, .reshape, .feed])
+        let world = makeWorld([.across, .feed])
         XCTAssertNil(world.run())
         for _ in 0..<2_000 where !world.checks.isAnyEntryUnderWay(in: world) { world.run(for: .microseconds(500)) }
         XCTAssertNotNil(world.checks.unsettled(in: world))

@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcModel
 import XCTest
 
 @testable import TorcSimulator
@@ -61,12 +62,18 @@ final class PlanTests: XCTestCase {
         XCTAssertTrue(plans.contains { $0.settings.hasChannels })
     }
 
+    func test_plans_ofDefaultSeeds_areMostlyFoundedWithAuto() {
+        let layouts = (UInt64(1)...60).map { plan($0).settings.layout }
+        XCTAssertEqual(Set(layouts), [.auto, .oneShard, .always, .single])
+        XCTAssertGreaterThanOrEqual(layouts.count { $0 == .auto }, 36)
+    }
+
     func test_plan_ofOneKindOfFault_hasThatKind() {
         for kind in FaultKind.allCases {
             let plans = (UInt64(0)..<8).map { plan($0, faults: [kind]) }
             let workloads: [FaultKind: KeyPath<WorldSettings, Bool>] = [
                 .script: \.hasScripts, .collection: \.hasCollections, .relocation: \.hasRelocations, .long: \.hasLongCommands,
-                .flush: \.hasFlushes, .tracking: \.hasTracking, .across: \.hasCrossSlot,
+                .flush: \.hasFlushes, .tracking: \.hasTracking, .across: \.hasCrossSlot, .feed: \.hasFollower,
             ]
             if let isOn = workloads[kind] {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings[keyPath: isOn] })
@@ -96,16 +103,8 @@ final class PlanTests: XCTestCase {
                 XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.hasColdEntries })
                 continue
             }
-            if kind == .shard {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.isOneShard })
-                continue
-            }
-            if kind == .feed {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && !$0.settings.hasFollower }, "it needs wide shards")
-                continue
-            }
-            if kind == .reshape {
-                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.reshapes })
+            if let layout = [FaultKind.shard: DatabaseLayout.oneShard, .spread: .always, .single: .single][kind] {
+                XCTAssertTrue(plans.allSatisfy { $0.steps.isEmpty && $0.settings.layout == layout })
                 continue
             }
             if kind == .loss {
@@ -131,7 +130,7 @@ final class PlanTests: XCTestCase {
         case .partition: ["clog", "unclog", "isolate", "split", "stallDisk"]
         case .breaks: ["breakConnection"]
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged, .shard, .reshape, .feed:
+            .across, .aged, .shard, .spread, .single, .feed:
             []
         case .convert: ["convert"]
         case .degrade: ["stallDisk", "slowWay", "pause", "fillDisk", "losePackets", "loseLargePackets", "drain"]

@@ -82,7 +82,7 @@ final class FaultCoverageTests: XCTestCase {
         case .forget(let number, _): return nodes[number].isRetired ? 1 : 0
         case .rot: return world.checks.rot.count
         case .replicas(_, let by), .pin(_, _, let by), .drain(_, _, let by): return nodes[by].isRunning ? faults : 0
-        case .convert(let by): return world.settings.converts && nodes[by].isRunning ? faults : 0
+        case .convert(let by): return world.settings.layout == .always && nodes[by].isRunning ? faults : 0
         }
     }
 }

@@ -11,7 +11,7 @@ final class FollowerTests: XCTestCase {
         var junctions = 0
         for seed: UInt64 in [1, 2, 3, 4, 6, 7] {
             var request = PlanRequest(seed: seed)
-            (request.faults, request.nodes, request.span) = ([.join, .leave, .across, .reshape, .feed], 3, .seconds(15))
+            (request.faults, request.nodes, request.span) = ([.join, .leave, .across, .feed], 3, .seconds(15))
             let world = World(Plan.made(by: request))
             XCTAssertNil(world.run(), "seed \(seed)")
             let follower = try XCTUnwrap(world.follower)
@@ -23,11 +23,11 @@ final class FollowerTests: XCTestCase {
         XCTAssertGreaterThan(junctions, 0)
     }
 
-    private let rings: [(seed: UInt64, nodes: Int, layout: FaultKind)] = [(1, 1, .shard), (3, 3, .shard), (2, 5, .reshape)]
+    private let rings: [(seed: UInt64, nodes: Int)] = [(1, 1), (3, 3), (2, 5)]
 
-    private func runWithPowerCuts(_ ring: (seed: UInt64, nodes: Int, layout: FaultKind), _ defect: Defect? = nil) -> World {
+    private func runWithPowerCuts(_ ring: (seed: UInt64, nodes: Int), _ defect: Defect? = nil) -> World {
         var request = PlanRequest(seed: ring.seed)
-        (request.faults, request.nodes, request.span) = ([.across, ring.layout, .feed], ring.nodes, .seconds(15))
+        (request.faults, request.nodes, request.span) = ([.across, .feed], ring.nodes, .seconds(15))
         var plan = Plan.made(by: request)
         (plan.settings.replication.backlogBytesMax, plan.settings.replication.defect) = (Limits.backlogBytesMax, defect)
         plan.steps = [3, 9].flatMap {
@@ -49,9 +49,9 @@ final class FollowerTests: XCTestCase {
 
     /// Beside the simulator's follower, which keeps up, a second one tells one node that it has stored nothing for four seconds.
     /// - Returns: how many answers of all nodes say that its next entry is lost, then and two seconds after it has caught up.
-    private func lossesOfSlowFollower(_ ring: (seed: UInt64, nodes: Int, layout: FaultKind), _ defect: Defect? = nil) -> [Int] {
+    private func lossesOfSlowFollower(_ ring: (seed: UInt64, nodes: Int), _ defect: Defect? = nil) -> [Int] {
         var request = PlanRequest(seed: ring.seed)
-        (request.faults, request.nodes, request.span) = ([ring.layout, .feed], ring.nodes, .seconds(15))
+        (request.faults, request.nodes, request.span) = ([.feed], ring.nodes, .seconds(15))
         var plan = Plan.made(by: request)
         (plan.steps, plan.settings.serving.feedBytesMax, plan.settings.replication.defect) = ([], 2_000, defect)
         let world = World(plan)

@@ -20,7 +20,7 @@ final class StandbyTests: XCTestCase {
         private var client = 0
 
         init(_ defect: Defect?) {
-            ring = SettledRing(.small { ($0.isOneShard, $0.replication.defect) = (true, defect) })
+            ring = SettledRing(.small { $0.replication.defect = defect })
             world.run(for: .seconds(2))
             client = (leader + 1) % 3
         }

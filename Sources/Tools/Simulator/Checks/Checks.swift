@@ -232,23 +232,17 @@ final class Checks {
     }
 
     private func lookAtDisk(of node: SimulatedNode) {
-        let touched: [Slot] = node.disk.takeTouched().sorted()
-        guard !touched.isEmpty else { return }
-        let isWide: Bool = world.settings.isOneShard || world.settings.reshapes
+        guard node.disk.takeTouched() else { return }
         func read(_ shard: ShardID) -> DurableSlot {
             let found: DurableSlot = DurableSlot(shard, on: node.disk.safe, known: decoded[node.number]?[shard])
             decoded[node.number, default: [:]][shard] = found
             return found
         }
-        let shards: [DurableSlot] =
-            isWide ? world.slots.map(ShardID.init(startingAt:)).filter { node.disk.safe.meta[.shard($0)] != nil }.map(read) : []
-        for slot in isWide ? world.slots : touched {
-            guard let index = index(of: slot) else { continue }
+        let shards: [DurableSlot] = world.slots.map(ShardID.init(startingAt:)).filter { node.disk.safe.meta[.shard($0)] != nil }
+            .map(read)
+        for (index, slot) in world.slots.enumerated() {
             let had = durable[node.number][index].covers(models[index].lastWrite)
-            durable[node.number][index] =
-                isWide
-                ? shards.first { $0.holds(slot) } ?? DurableSlot()
-                : read(ShardID(startingAt: slot))
+            durable[node.number][index] = shards.first { $0.holds(slot) } ?? DurableSlot()
             let has = durable[node.number][index].covers(models[index].lastWrite)
             noteReached(node, index)
             if had != has { checkCopies(index) }
@@ -432,8 +426,8 @@ final class Checks {
     private func checkTally(of replica: Replica, _ model: SlotModel, _ node: SimulatedNode) {
         let (slot, tally): (Slot, Tally) = (model.slot, replica.tally(of: model.slot))
         let wanted = model.tally(at: replica.log.commit)
-        // In a wide shard, one slot's tally may be right while the copy is still being repaired.
-        guard tally != wanted else { return replica.isWide && replica.isCorrupt ? () : rot.sawRightTally(of: slot, at: node) }
+        // One slot's tally may be right while the copy is still being repaired.
+        guard tally != wanted else { return replica.isCorrupt ? () : rot.sawRightTally(of: slot, at: node) }
         if let rot = rot.unrepaired(in: slot, at: node) {
             // The patches that did not fit the rotten entry are missing from the tally too.
             var wanted: Tally = wanted
@@ -448,11 +442,11 @@ final class Checks {
             var skewed = wanted
             skewed.add(rot.original, key: rot.key)
             skewed.remove(rot.corrupt, key: rot.key)
-            // A start counts the slots of a wide shard again, with the rotten entry.
+            // A start counts the slots again, with the rotten entry.
             var recounted: Tally = wanted
             recounted.remove(rot.original, key: rot.key)
             recounted.add(rot.corrupt, key: rot.key)
-            if tally == skewed || replica.isWide && tally == recounted { return }
+            if tally == skewed || tally == recounted { return }
         }
         world.fail(
             .digest, "\(node) counts \(tally) in slot \(slot) at \(replica.log.commit), not \(wanted)")

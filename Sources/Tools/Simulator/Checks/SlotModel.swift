@@ -72,7 +72,7 @@ struct SlotModel {
     /// The nodes have leapt to `position`. A merge may rest on that before `start` is called.
     mutating func expectStart(at position: Version) { expectedStart = position }
 
-    func shard(in epoch: Epoch) -> ShardID? { configurations[epoch].map { $0.shard ?? ShardID(startingAt: slot) } }
+    func shard(in epoch: Epoch) -> ShardID? { configurations[epoch]?.shard }
 
     /// The epoch that this slot was in before `configuration`.
     func predecessor(of configuration: Configuration) -> Epoch {
@@ -81,7 +81,7 @@ struct SlotModel {
 
     /// False for an entry that another shard of that name has written.
     func wasIn(_ shard: ShardID, at version: Version) -> Bool {
-        guard let latest, latest.slots != nil, version.epoch < latest.epoch else { return true }
+        guard let latest, version.epoch < latest.epoch else { return true }
         return self.shard(in: version.epoch) == shard
     }
 
@@ -269,12 +269,7 @@ struct SlotModel {
     }
 
     /// The pages of a long command have their heads once all its effects are applied.
-    private var hasStagedEffects: Bool {
-        shardLocks.contains { entry in
-            var reader: ByteReader = ByteReader(entry.value)
-            return (try? SlotLock(from: &reader)).map { $0.relocation == nil } ?? false
-        }
-    }
+    private var hasStagedEffects: Bool { !shardLocks.isEmpty }
 
     /// This slot's own lock may come from a copy with which it began anew.
     private var shardLocks: [Entry] {
@@ -353,7 +348,7 @@ struct SlotModel {
 
 extension Configuration {
     var words: String {
-        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base)\(slots.map { "; slots \(Array($0))" } ?? "")\(receiver.map { "; retired into \($0.slot) at \($0.epoch)" } ?? "")\(parts.map { "; with \($0.shard) at \($0.epoch) up to \($0.end)" }.joined())\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
+        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base); slots \(slots.map(Array.init) ?? [])\(receiver.map { "; retired into \($0.slot) at \($0.epoch)" } ?? "")\(parts.map { "; with \($0.shard) at \($0.epoch) up to \($0.end)" }.joined())\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
     }
 }
 

@@ -69,14 +69,16 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case across
     /// No fault: epochs, sequence numbers and tickets start near their limits.
     case aged
-    /// No fault: all slots are one shard.
+    /// No fault: the ring is founded with `-sharding never`. Without this kind and the next three it is founded with `auto`.
     case shard
-    /// No fault: the ring begins as one shard, and splits and merges as nodes come and go.
-    case reshape
-    /// The ring begins with a shard for each slot, and an operator turns it to `sharding=auto`.
+    /// No fault: the ring is founded with `-sharding always`.
+    case spread
+    /// The ring is founded with `-sharding always`, and an operator turns it to `auto`.
     case convert
+    /// No fault: the ring is founded with `-db0 single`.
+    case single
     /// A node is half broken for some seconds, and the others look for such nodes.
     case degrade
-    /// A follower reads the change feed, if the ring has wide shards.
+    /// A follower reads the change feed.
     case feed
 }

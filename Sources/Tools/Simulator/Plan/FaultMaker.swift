@@ -28,7 +28,7 @@ struct FaultMaker {
         let happening = kinds.filter {
             ![
                 .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-                .across, .aged, .shard, .reshape, .feed,
+                .across, .aged, .shard, .spread, .single, .feed,
             ]
             .contains($0)
         }
@@ -106,7 +106,7 @@ struct FaultMaker {
         case .partition: cut(one, other, at)
         case .breaks: add(.breakConnection(one, other), at)
         case .loss, .script, .collection, .relocation, .founding, .pubsub, .flush, .long, .async, .cold, .cache, .tracking,
-            .across, .aged, .shard, .reshape, .feed:
+            .across, .aged, .shard, .spread, .single, .feed:
             break
         case .slow: add(.slowWay(from: one, to: other, factor: Int.random(in: 2...200, using: &random)), at)
         case .clock:

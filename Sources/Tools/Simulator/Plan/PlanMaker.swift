@@ -11,7 +11,12 @@ struct PlanMaker {
         (.maim, 100), (.misset, 150), (.script, 200), (.collection, 200), (.relocation, 100), (.restore, 100), (.clone, 100),
         (.fill, 100), (.settings, 100), (.reader, 100), (.pubsub, 150), (.founding, 300), (.lease, 150),
         (.flush, 100), (.long, 150), (.async, 150), (.cold, 150), (.cache, 100), (.tracking, 100), (.across, 150),
-        (.aged, 100), (.shard, 250), (.reshape, 300), (.convert, 120), (.degrade, 250), (.feed, 400),
+        (.aged, 100), (.shard, 70), (.spread, 80), (.convert, 80), (.degrade, 250), (.feed, 250), (.single, 50),
+    ]
+
+    /// The first of these kinds that a world has chooses its layout.
+    private static let layouts: [(kind: FaultKind, layout: DatabaseLayout)] = [
+        (.shard, .oneShard), (.spread, .always), (.convert, .always), (.single, .single),
     ]
 
     private let request: PlanRequest
@@ -62,9 +67,16 @@ struct PlanMaker {
         return possible(kinds)
     }
 
-    /// Where a repair leaves one node of a slot there are no others whose clocks could count.
+    /// Removes the kinds that do not go with the others.
     private func possible(_ kinds: [FaultKind]) -> [FaultKind] {
-        kinds.contains(.misset) ? kinds.filter { $0 != .maim } : kinds
+        // Where a repair leaves one node of a slot there are no others whose clocks could count.
+        var excluded: Set<FaultKind> = kinds.contains(.misset) ? [.maim] : []
+        if kinds.contains(.shard) { excluded.insert(.convert) }
+        // These workloads need keys of database 0 in slots of their choice.
+        if Self.layouts.first(where: { kinds.contains($0.kind) })?.kind == .single {
+            excluded.formUnion([.across, .async, .cache])
+        }
+        return kinds.filter { !excluded.contains($0) }
     }
 
     // MARK: Settings
@@ -93,11 +105,9 @@ struct PlanMaker {
         settings.hasChannels = kinds.contains(.pubsub)
         settings.hasTracking = kinds.contains(.tracking)
         settings.hasCrossSlot = kinds.contains(.across)
-        settings.isOneShard = kinds.contains(.shard)
-        settings.converts = kinds.contains(.convert) && !settings.isOneShard
-        settings.reshapes = kinds.contains(.reshape) && !settings.isOneShard || settings.converts
-        if settings.reshapes { settings.replication.mergeAfter = .milliseconds([0, 200, 2_000][Int(request.seed % 3)]) }
-        settings.hasFollower = kinds.contains(.feed) && (settings.isOneShard || settings.reshapes)
+        settings.layout = Self.layouts.first { kinds.contains($0.kind) }?.layout ?? .auto
+        settings.replication.mergeAfter = .milliseconds([0, 200, 2_000][Int(request.seed % 3)])
+        settings.hasFollower = kinds.contains(.feed)
         settings.watchesHealth = kinds.contains(.degrade)
         settings.hasFlushes = kinds.contains(.flush)
         settings.serving.flushedKeysPerWriteMax = request.seed % 2 == 0 ? 1 : 4
@@ -109,7 +119,7 @@ struct PlanMaker {
         // The workloads' values are short.
         if request.seed % 4 < 2 { settings.serving.patchBytesMin = 1 }
         settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
-        settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || settings.converts
+        settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || kinds.contains(.convert)
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }
         settings.replication.antiEntropyInterval = .seconds(1)
@@ -118,6 +128,7 @@ struct PlanMaker {
         if kinds.contains(.lease) { drawLeases(&settings.replication) }
         if kinds.contains(.long) { drawSlices(&settings) }
         if kinds.contains(.async) { prepareAsyncDatabase(&settings) }
+        if settings.layout == .single { settings.slots = settings.hasScripts ? min(settings.slots, 2) : 1 }
         if kinds.contains(.aged) { drawAge(&settings) }
         // With so few changes in a log entry, the effects on lists are staged.
         if kinds.contains(.across), request.seed % 2 == 0 { settings.serving.stagedChangesMax = 3 }

@@ -17,10 +17,8 @@ package struct WorldSettings: Sendable {
     package var hasCollections = false
     package var hasRelocations = false
     package var hasCrossSlot: Bool = false
-    package var isOneShard: Bool = false
-    package var reshapes: Bool = false
-    /// Whether a ring that reshapes begins with a shard for each slot.
-    package var converts: Bool = false
+    /// The layout that the ring is founded with.
+    package var layout: DatabaseLayout = .auto
     package var hasFollower: Bool = false
     package var hasFlushes: Bool = false
     package var hasLongCommands: Bool = false

@@ -35,6 +35,7 @@ extension Int64: PlanValue {}
 extension UInt32: PlanValue {}
 extension UInt64: PlanValue {}
 extension Consistency: PlanValue {}
+extension DatabaseLayout: PlanValue {}
 extension EvictionPolicy: PlanValue {}
 extension KeyKind: PlanValue {}
 

@@ -11,7 +11,7 @@ final class BackupWorkload: SideWorkload {
     private var cut: Cut = Cut(number: 0)
     private var beganAt: Instant = .zero
     private var content: Content = [:]
-    /// Its number in the history of cross-slot transactions, if it must show one moment.
+    /// Its number in the history of cross-slot transactions, if the world has those.
     private var transaction: Int?
 
     init(_ world: World) {
@@ -21,7 +21,7 @@ final class BackupWorkload: SideWorkload {
 
     func start() {
         (beganAt, content) = (world.now, [:])
-        if world.settings.reshapes, !world.settings.converts { transaction = world.crossSlot?.beginBackup() }
+        transaction = world.crossSlot?.beginBackup()
         ask(.openCut, in: slots[0], pause: .milliseconds(100)) { [unowned self] in
             guard case .count(let number) = $0, number > 0 else { return start() }
             cut = Cut(number: number)

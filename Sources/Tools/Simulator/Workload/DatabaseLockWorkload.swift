@@ -1,10 +1,11 @@
 import TorcBase
 import TorcModel
 
-/// Clients of two databases in one shard, with a long script that SELECTs the other one.
+/// Clients of two databases, with a long script that SELECTs the other one.
 ///
 /// The script raises a number that stands in several keys of both databases, and begins in either. So a reader finds one number, and no
-/// two scripts answer with the same. A write to database 0 follows each script on its connection, and must take effect after it.
+/// two scripts answer with the same. A write to database 0 follows each script on its connection. In a ring of one shard it must
+/// take effect after the script; across shards that is the job of `OrderGate`, which `PipelineWorkload` checks.
 final class DatabaseLockWorkload: SideWorkload {
     private static let databases: [Database] = [Database(number: 23), Database(number: 24)]
     static let slots: [Slot] = databases.compactMap(\.slot)
@@ -46,7 +47,9 @@ final class DatabaseLockWorkload: SideWorkload {
             if let line = outcomes[0]?.replyLines.first, line.first == ":", !numbers.insert(line).inserted {
                 fail("two scripts on both databases have answered \(line)")
             }
-            if case .written(let script, _, _)? = outcomes[0], case .written(let next, _, _)? = outcomes[1], next < script {
+            if case .written(let script, _, _)? = outcomes[0], case .written(let next, _, _)? = outcomes[1], next < script,
+                world.staysOneShard
+            {
                 fail("a write took effect at \(next), before the script that its connection had sent first, at \(script)")
             }
             raise(from: index)

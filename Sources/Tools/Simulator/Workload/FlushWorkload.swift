@@ -56,10 +56,8 @@ final class FlushWorkload: SideWorkload {
             guard case .written = outcomes[0] else { return start() }
             written.insert(value)
             guard clients.random.chance(permille: 500) else { return expect(key, value, in: order[0]) }
-            let swap: Relocation = .swap(order[0], order[1])
-            send([(swap.operation(in: world), [])], in: order[0]) {
-                [unowned self] outcomes in
-                if isAcknowledged(Relocation.outcome(ofProcedure: outcomes[0])) {
+            send([(.procedure(.swap(order[0], order[1])), [])], in: order[0]) { [unowned self] outcomes in
+                if isAcknowledged(outcomes[0]), outcomes[0]?.isErrorReply == false {
                     expect(key, value, in: order[1])
                 } else {
                     start()

@@ -1,9 +1,9 @@
 import TorcBase
 import TorcModel
 
-/// Clients that MOVE a sorted set with many pages between two databases of one shard, while others increment a score in it.
+/// Clients that MOVE a sorted set with many pages between two databases, while others increment a score in it.
 ///
-/// Each MOVE is a long command that holds only its two keys. A reader of both databases must find every member, and every increment
+/// In a ring of one shard, each MOVE is a long command that holds only its two keys. A reader of both databases must find every member, and every increment
 /// that was acknowledged.
 final class MoveWorkload: SideWorkload {
     private static let databases: [Database] = [Database(number: 25), Database(number: 26)]

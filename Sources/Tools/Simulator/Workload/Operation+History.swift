@@ -11,8 +11,7 @@ extension Operation {
         // The history is that of the first key.
         case .batch(let items): items[0].write.call
         case .query: .get
-        case .procedure, .relocation, .crossSlot, .mirror:
-            preconditionFailure("a script is known by the operation that it stands for")
+        default: preconditionFailure("a script is known by the operation that it stands for")
         }
     }
 

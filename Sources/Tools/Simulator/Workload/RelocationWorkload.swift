@@ -6,21 +6,31 @@ import TorcModel
 /// Each of the two begins with a colour, its number: in a string, in the name of a key, in all fields of a hash. Whoever looks finds one
 /// colour in a database, who swaps finds the one that its answers lead to, and in the end there is one ball, and every increment.
 final class RelocationWorkload: SideWorkload {
+    private struct Place {
+        let key: [UInt8]
+        let database: Database
+
+        init(_ key: [UInt8], in database: Database) { (self.key, self.database) = (key, database) }
+
+        var name: [UInt8] { database.name(of: key) }
+        var slot: Slot { database.slot(of: key) }
+    }
+
     static let databases = [Database(number: 2), Database(number: 3)]
     private static let fields = 40
 
     /// Where the ball may be.
-    private let places: [Relocation.Place]
+    private let places: [Place]
     private var filled = 0
     /// Nil: the answer to a swap was lost, and nobody has looked since.
     private var isSwapped: Bool? = false
-    /// Swaps in a ring of one shard whose answers were lost. Each may still wait for a lock at the leader, and take effect after a look.
+    /// Swaps whose answers were lost. Each may still wait for a lock at the leader, and take effect after a look.
     private var lateSwaps: Int = 0
     private var increments = (acknowledged: 0, sent: 0)
 
     init(_ world: World) {
         let third = Database(ofSimulated: world.keys[0])
-        places = (Self.databases + [third]).map { Relocation.Place(third.key(of: world.keys[0]) + Array("ball".utf8), in: $0) }
+        places = (Self.databases + [third]).map { Place(third.key(of: world.keys[0]) + Array("ball".utf8), in: $0) }
         super.init(world, number: 2)
     }
 
@@ -48,15 +58,12 @@ final class RelocationWorkload: SideWorkload {
 
     private func anyDatabase() -> Database { Self.databases[Int.random(in: 0...1, using: &clients.random)] }
 
-    private func relocate(_ relocation: Relocation, _ hear: @escaping (Outcome?) -> Void) {
+    private func relocate(_ procedure: Procedure, from slot: Slot, _ hear: @escaping (Outcome?) -> Void) {
         let submit = { [unowned self] (node: SimulatedNode, token: UInt64) -> Void in
-            world.note("\(node) is asked \(relocation.commandName) (\(token))", node: node.number)
-            let (operation, slot): (Operation, Slot?) = (
-                relocation.operation(in: world), relocation.procedure.database.slot ?? relocation.places.first?.slot
-            )
-            node.process?.coordinator.submit(operation, key: [], slot: slot, consistency: .quorum, token: token)
+            world.note("\(node) is asked to relocate keys of slot \(slot) (\(token))", node: node.number)
+            node.process?.coordinator.submit(.procedure(procedure), key: [], slot: slot, consistency: .quorum, token: token)
         }
-        clients.send(pause: .milliseconds(400), submit) { hear(Relocation.outcome(ofProcedure: $0)) }
+        clients.send(pause: .milliseconds(400), submit, hear: hear)
     }
 
     /// By the short way of plain commands.
@@ -67,11 +74,10 @@ final class RelocationWorkload: SideWorkload {
     }
 
     private func swap() {
-        relocate(.swap(Self.databases[0], Self.databases[1])) { [unowned self] in
+        relocate(.swap(Self.databases[0], Self.databases[1]), from: places[0].slot) { [unowned self] in
             switch $0 {
-            case .written: isSwapped?.toggle()
-            case .unknown, nil:
-                (isSwapped, lateSwaps) = (nil, lateSwaps + (world.settings.isOneShard || world.settings.reshapes ? 1 : 0))
+            case .written where $0?.isErrorReply == false: isSwapped?.toggle()
+            case .unknown, nil: (isSwapped, lateSwaps) = (nil, lateSwaps + 1)
             default: break
             }
             checkColours(of: Self.databases.shuffled(using: &clients.random)[...])
@@ -100,7 +106,8 @@ final class RelocationWorkload: SideWorkload {
 
     private func move() {
         let order = places.shuffled(using: &clients.random)
-        relocate(.move(order[0], to: order[1])) { [unowned self] _ in move() }
+        let procedure: Procedure = .move(order[0].key, from: order[0].database, to: order[1].database)
+        relocate(procedure, from: order[0].slot) { [unowned self] _ in move() }
     }
 
     private func increment() {
@@ -142,13 +149,13 @@ final class RelocationWorkload: SideWorkload {
             ?? (clients.pendingCount == 0 ? nil : "a client of relocations still waits")
     }
 
-    private func numbers(_ key: String, _ entry: (Relocation.Place) -> Entry?) -> [Int] {
+    private func numbers(_ key: String, _ entry: (Place) -> Entry?) -> [Int] {
         Self.databases.compactMap {
             entry(.init(Array(key.utf8), in: $0)).flatMap { Int(String(decoding: $0.value, as: UTF8.self)) }
         }
     }
 
-    private func problem(_ entry: (Relocation.Place) -> Entry?) -> String? {
+    private func problem(_ entry: (Place) -> Entry?) -> String? {
         if case let balls = places.compactMap(entry).count, balls != 1 { return "has \(balls) balls" }
         let colours: [Int] = numbers("colour", entry)
         return colours.sorted() == [2, 3] ? nil : "has the colours \(colours)"
@@ -159,7 +166,7 @@ final class RelocationWorkload: SideWorkload {
     }
 
     func checkWhatIsLeft() {
-        func entry(_ place: Relocation.Place) -> Entry? { committedEntry(place.name, in: place.slot) }
+        func entry(_ place: Place) -> Entry? { committedEntry(place.name, in: place.slot) }
         if let problem = problem(entry) { fail("the ring \(problem)") }
         if case let sum = numbers("count", entry).reduce(0, +), !(increments.acknowledged...increments.sent).contains(sum) {
             fail("\(sum) increments are counted, of \(increments.acknowledged) to \(increments.sent)")

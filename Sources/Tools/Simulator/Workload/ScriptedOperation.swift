@@ -67,8 +67,11 @@ struct ScriptedOperation {
 }
 
 extension Database {
-    /// Simulated clients know their keys by their names, and none of database 0 looks like one of database 1.
-    init(ofSimulated name: [UInt8]) { self.init(number: name.starts(with: Database(number: 1).name(of: [])) ? 1 : 0) }
+    /// Simulated clients know their keys by their names, and no key of a sharded database 0 looks like one of another database.
+    init(ofSimulated name: [UInt8]) {
+        let (one, single): (Database, Database) = (Database(number: 1), .zeroInOneSlot)
+        self = name.starts(with: one.name(of: [])) ? one : name.starts(with: single.name(of: [])) ? single : .zero
+    }
 }
 
 extension Slot {

@@ -20,56 +20,39 @@ struct DiskState {
     /// Keys whose entries no longer match their checksums.
     var corrupt: [Slot: Set<[UInt8]>] = [:]
     private var logEnds: [Slot: Version] = [:]
-    /// Slots of which something changed since they were last looked at.
-    private(set) var touched: Set<Slot> = []
+    /// True if something has changed since the checks last looked.
+    var isTouched: Bool = false
 
     mutating func apply(_ change: Change) {
+        isTouched = true
         switch change {
         case .put(let slot, let key, let entry):
             tables[slot, default: [:]][key] = entry
             revisions[slot, default: 0] += 1
             corrupt[slot]?.remove(key)
-            touched.insert(slot)
         case .remove(let slot, let key):
             tables[slot]?[key] = nil
             revisions[slot, default: 0] += 1
             corrupt[slot]?.remove(key)
-            touched.insert(slot)
         case .append(let slot, let entry):
             logs[slot, default: [:]][entry.version] = entry
             logEnds[slot] = max(logEnds[slot] ?? .zero, entry.version)
-            touched.insert(slot)
         case .removeLogEntry(let slot, let version):
             logs[slot]?[version] = nil
             if logEnds[slot] == version { logEnds[slot] = logs[slot]?.keys.max() }
-            touched.insert(slot)
         case .removeAll(let slot):
             tables[slot] = nil
             revisions[slot, default: 0] += 1
             corrupt[slot] = nil
             logs[slot] = nil
             logEnds[slot] = nil
-            touched.insert(slot)
-        case .setMeta(let key, let value):
-            meta[key] = value
-            if let slot = key.slot { touched.insert(slot) }
+        case .setMeta(let key, let value): meta[key] = value
         }
     }
 
     mutating func rot(_ key: [UInt8], in slot: Slot, to entry: Entry) {
         apply(.put(slot, key, entry))
         corrupt[slot, default: []].insert(key)
-    }
-
-    mutating func touchAll() {
-        touched.formUnion(tables.keys)
-        touched.formUnion(logs.keys)
-        touched.formUnion(meta.keys.compactMap(\.slot))
-    }
-
-    mutating func takeTouched() -> Set<Slot> {
-        defer { touched.removeAll(keepingCapacity: true) }
-        return touched
     }
 
     /// The last version in the log; zero: there is none.
@@ -86,14 +69,6 @@ struct DiskState {
 }
 
 extension MetaKey {
-    var slot: Slot? {
-        switch self {
-        case .shard(let shard), .progress(let shard), .request(let shard, _): shard.firstSlot
-        case .tally(let slot): slot
-        case .ring: nil
-        }
-    }
-
     fileprivate var order: (Int, Slot, Version) {
         switch self {
         case .ring: (0, Slot(key: []), .zero)

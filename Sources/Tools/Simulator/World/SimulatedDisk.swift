@@ -261,7 +261,7 @@ package final class SimulatedDisk: Store {
     /// Somebody puts a copy in the place of what is there. Nobody may be using it.
     func putBack(_ snapshot: DiskSnapshot) {
         safe = snapshot.state
-        safe.touchAll()
+        safe.isTouched = true
         position = snapshot.position
         lastTicket = snapshot.position
         ring = snapshot.ring
@@ -279,7 +279,11 @@ package final class SimulatedDisk: Store {
     func appended(to slot: Slot) -> [LogEntry] { appended.filter { $0.slot == slot }.map(\.entry) }
     func forgetAppended() { appended.removeAll(keepingCapacity: true) }
 
-    func takeTouched() -> Set<Slot> { safe.takeTouched() }
+    /// Whether the durable state has changed since the last call.
+    func takeTouched() -> Bool {
+        defer { safe.isTouched = false }
+        return safe.isTouched
+    }
 }
 
 extension Entry {

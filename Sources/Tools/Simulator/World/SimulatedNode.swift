@@ -172,8 +172,7 @@ package final class SimulatedNode {
         var settings = NodeSettings(member: member, address: address)
         settings.replicas = world.settings.replicas
         settings.slots = world.slots
-        if world.settings.isOneShard { settings.layout = .oneShard }
-        if world.settings.reshapes, !world.settings.converts { settings.layout = .auto }
+        settings.layout = world.settings.layout
         if disk.ring != nil { settings.storedLayout = settings.layout }
         settings.parameters = world.settings.cachePolicy.map(CacheWorkload.parameters) ?? Parameters()
         settings.evictAfter = world.settings.evictAfter

@@ -217,7 +217,7 @@ extension World {
             node.receive { $0.administer("REPLICAS \(copies) -when-possible", token: 0) }
             checks.changeUsers(at: node)
         case .convert(let by):
-            guard settings.converts, let node = known(by), node.isRunning else { return }
+            guard settings.layout == .always, let node = known(by), node.isRunning else { return }
             node.receive { $0.administer("RING sharding=auto", token: 0) }
         case .drain(let number, let isDrained, let by):
             checks.watchHistory()

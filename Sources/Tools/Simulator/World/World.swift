@@ -24,9 +24,8 @@ package final class World {
     private(set) lazy var workload = Workload(self)
     private(set) lazy var collections = settings.hasCollections ? CollectionWorkload(self) : nil
     private(set) lazy var relocations = settings.hasRelocations ? RelocationWorkload(self) : nil
-    private(set) lazy var databaseLocks: DatabaseLockWorkload? =
-        settings.isOneShard && settings.hasLongCommands ? DatabaseLockWorkload(self) : nil
-    private(set) lazy var moves: MoveWorkload? = settings.isOneShard && settings.hasLongCommands ? MoveWorkload(self) : nil
+    private(set) lazy var databaseLocks: DatabaseLockWorkload? = settings.hasLongCommands ? DatabaseLockWorkload(self) : nil
+    private(set) lazy var moves: MoveWorkload? = settings.hasLongCommands ? MoveWorkload(self) : nil
     private(set) lazy var longCommands: LongWorkload? = settings.hasLongCommands ? LongWorkload(self) : nil
     private(set) lazy var flushes: FlushWorkload? = settings.hasFlushes ? FlushWorkload(self) : nil
     private(set) lazy var early: AsyncWorkload? = settings.serving.alwaysAsync.map { AsyncWorkload(self, in: $0) }
@@ -34,9 +33,9 @@ package final class World {
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
     private(set) lazy var crossSlot: CrossSlotWorkload? = settings.hasCrossSlot ? CrossSlotWorkload(self) : nil
-    /// A ring with a log for each slot keeps no order between them.
+    /// A ring that never splits has no `OrderGate`.
     private(set) lazy var pipelines: PipelineWorkload? =
-        settings.reshapes ? crossSlot.map { PipelineWorkload(self, beside: $0) } : nil
+        settings.layout == .oneShard ? nil : crossSlot.map { PipelineWorkload(self, beside: $0) }
     private(set) lazy var backups: BackupWorkload? = settings.hasCrossSlot || settings.hasRelocations ? BackupWorkload(self) : nil
     private(set) lazy var follower: FeedWorkload? = settings.hasFollower ? FeedWorkload(self) : nil
     /// Those of `TransactionCosts`.
@@ -86,9 +85,14 @@ package final class World {
     /// A process keeps the node that it answers through, and is kept by it.
     deinit { for node in nodes { node.letGo() } }
 
+    /// True if nothing in the plan can split the ring.
+    var staysOneShard: Bool {
+        settings.layout == .oneShard || settings.layout == .auto && plan.nodes <= settings.replicas && !settings.hasSettings
+    }
+
     /// Every shard that has had the slot.
     func shards(of slot: Slot) -> Set<ShardID> {
-        Set(checks.model(of: slot)?.configurations.values.compactMap(\.shard) ?? []).union([ShardID(startingAt: slot)])
+        Set(checks.model(of: slot)?.configurations.values.compactMap(\.shard) ?? [])
     }
 
     private static func makeKeys(_ settings: WorldSettings) -> ([Slot], [[UInt8]]) {
@@ -97,7 +101,8 @@ package final class World {
         var tag = 0
         while slots.count < settings.slots {
             let text: String = settings.serving.alwaysAsync.flatMap { tag == 0 ? "db\($0.number)" : nil } ?? "\(tag)"
-            let probe = tag == 0 && settings.hasScripts ? Database(number: 1).name(of: []) : Array("{\(text)}".utf8)
+            let database: Database = tag == 0 && settings.hasScripts ? Database(number: 1) : settings.layout.zero
+            let probe: [UInt8] = database == .zero ? Array("{\(text)}".utf8) : database.name(of: [])
             if slots.insert(Slot(ofSimulated: probe)).inserted {
                 for number in 0..<settings.keysPerSlot { keys.append(probe + Array("key\(number)".utf8)) }
             }
@@ -108,7 +113,7 @@ package final class World {
         if settings.hasCrossSlot { slots.formUnion(CrossSlotWorkload.slots) }
         if settings.hasRelocations { slots.formUnion(RelocationWorkload.databases.compactMap(\.slot)) }
         if settings.hasFlushes { slots.formUnion(FlushWorkload.databases.compactMap(\.slot)) }
-        if settings.isOneShard, settings.hasLongCommands { slots.formUnion(DatabaseLockWorkload.slots + MoveWorkload.slots) }
+        if settings.hasLongCommands { slots.formUnion(DatabaseLockWorkload.slots + MoveWorkload.slots) }
         if settings.hasLongCommands { slots.insert(LongWorkload.database.slot(of: [])) }
         if settings.hasTracking { slots.insert(TrackingWorkload.database.slot(of: [])) }
         return (slots.sorted(), keys)
