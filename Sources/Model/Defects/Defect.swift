@@ -170,6 +170,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case forgetCutsAtRestart = "forget-cuts-at-restart"
     case readShardsUnmarked = "read-shards-unmarked"
     case reopenForgottenCuts = "reopen-forgotten-cuts"
+    case markAmidTransactions = "mark-amid-transactions"
 
     // The change feed
     case markFeedAmidLocks = "mark-feed-amid-locks"

@@ -93,8 +93,14 @@ final class BackupCuts: ServingPart {
 
     // MARK: Marks
 
-    /// Every later transaction in the slot comes after the mark too, since the leader and its peers learn of its number here.
+    /// Raises the mark in a transaction's step. In the ring's only shard that begins no snapshot, since the transaction is still running.
     func raise(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
+        let forbidsSnapshot: Bool = mark.forbidsSnapshot || replica.spansRing && !has(.markAmidTransactions)
+        write(CutMark(number: mark.number, forbidsSnapshot: forbidsSnapshot), in: draft, replica)
+    }
+
+    /// Every later transaction in the slot comes after the mark too, since the leader and its peers learn of its number here.
+    private func write(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
         guard mark.number > 0, case let (name, slot) = (CutMark.name(in: replica.firstSlot), replica.firstSlot),
             CutMark(draft.entry(name, in: slot).bytes)?.number ?? 0 < mark.number
         else { return }
@@ -110,9 +116,13 @@ final class BackupCuts: ServingPart {
             ?? 0
     }
 
-    /// Whether some effects in a wide shard are prepared, staged or written ahead, and not yet applied.
+    /// Whether some effects in the shard are prepared, staged or written ahead, and not yet applied.
+    ///
+    /// In the ring's only shard, any transaction that may write counts. It may have released a key that it read, so a later write to
+    /// that key could come before a mark that its own effects come after. With several shards, `CutOpening` rules that out.
     func hasUnresolvedLocks(_ replica: Replica) -> Bool {
-        reservations.all(in: replica).contains(where: \.isPrepared)
+        let countsWriters: Bool = replica.spansRing && !has(.markAmidTransactions)
+        return reservations.all(in: replica).contains { $0.isPrepared || countsWriters && !$0.isShared }
             || longCommands.commands(in: replica).contains { $0.pagesWrittenAt != nil }
             || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
     }
@@ -187,7 +197,7 @@ final class BackupCuts: ServingPart {
     func mark(_ replica: Replica, at cut: Cut) {
         guard cuts[cut.number]?.cut.isClosed == false, let version = replica.nextVersion else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
-        raise(CutMark(number: cut.number), in: draft, replica)
+        write(CutMark(number: cut.number), in: draft, replica)
         propose(draft, in: replica)
     }
 

@@ -9,7 +9,7 @@ package struct DefectHunt: Sendable {
     package static let recordPath = "Tests/Seeds/defects.txt"
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
-    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
+    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `OneShardCutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
     /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `StandbyTests`,
     /// `FollowerTests` and `DegradedNodeTests`.
@@ -25,7 +25,7 @@ package struct DefectHunt: Sendable {
         .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
-        .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull,
+        .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
     ]
 
     package let defect: Defect
