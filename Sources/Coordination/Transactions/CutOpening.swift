@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// Opens the `Cut` of a backup in a ring of wide shards, so that it is one moment in all of them (docs/design/backup.md#one-moment).
+/// Opens the `Cut` of a backup, so that it is one moment in all shards (docs/design/backup.md#one-moment).
 ///
 ///     lock all shards against writes ──▶ open the cut ──▶ mark and free each shard ──▶ answer
 ///

@@ -169,7 +169,6 @@ package enum Defect: String, CaseIterable, Sendable {
     case keepCutNumbersSecret = "keep-cut-numbers-secret"
     case forgetCutsAtRestart = "forget-cuts-at-restart"
     case readShardsUnmarked = "read-shards-unmarked"
-    case reopenForgottenCuts = "reopen-forgotten-cuts"
     case markAmidTransactions = "mark-amid-transactions"
 
     // The change feed

@@ -53,9 +53,6 @@ final class BackupCuts: ServingPart {
     /// too.
     func note(_ cut: Cut) {
         guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
-        var cut: Cut = cut
-        // An unknown cut in mid-backup means that all peers have restarted. Transactions may have ignored it since, so close it.
-        if cut.slotsDone > 0, cuts[cut.number] == nil, !has(.reopenForgottenCuts) { cut.slotsDone = Slot.count }
         let isNews: Bool = cuts.note(cut, now: now)
         // A lease would confirm the read before any peer has heard.
         if isNews, confirmations.usesLeases { for node in replicator.connectedPeers { confirmations.wantAnswer(from: node) } }
@@ -72,7 +69,7 @@ final class BackupCuts: ServingPart {
         if isHigher || !news.isEmpty { broadcast(news) }
     }
 
-    /// Peers hear of every rise. Otherwise a relocation's slots could get different marks, and a later cut fall between them.
+    /// Peers hear of every rise. Otherwise the next cut could get a number that some shard's mark has passed already.
     func raiseLatestCut(to number: UInt64) {
         guard number > cuts.latest else { return }
         cuts.latest = number
@@ -106,7 +103,7 @@ final class BackupCuts: ServingPart {
         else { return }
         raiseLatestCut(to: mark.number)
         // A snapshot that began here would have only a part of what those locks guard.
-        let isAmidLocks: Bool = replica.isWide && hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
+        let isAmidLocks: Bool = hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
         draft.put(name, in: slot, CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks).write)
     }
 
@@ -127,7 +124,7 @@ final class BackupCuts: ServingPart {
             || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
     }
 
-    /// Transactions share the log of a wide shard, and have to pass its mark in the order of their cuts. So one that would raise the
+    /// Transactions share a shard's log, and have to pass its mark in the order of their cuts. So one that would raise the
     /// mark waits for those that are prepared. Their cuts are lower, so none of them waits for it. Without an open cut, or
     /// after `markPatience`, it raises the mark anyway and forbids a snapshot.
     func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
@@ -142,9 +139,9 @@ final class BackupCuts: ServingPart {
             && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
     }
 
-    /// Whether a transaction that lies before `cut` comes too late for a wide shard, and has to start again.
+    /// Whether a transaction that lies before `cut` comes too late for the shard, and has to start again.
     func hasPassed(cut: UInt64, _ replica: Replica) -> Bool {
-        guard replica.isWide, cut > 0, !has(.prepareAcrossCuts), case let mark = latestMark(of: replica), cut < mark else {
+        guard cut > 0, !has(.prepareAcrossCuts), case let mark = latestMark(of: replica), cut < mark else {
             return false
         }
         raiseLatestCut(to: mark)
@@ -185,9 +182,9 @@ final class BackupCuts: ServingPart {
         raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft, replica)
     }
 
-    /// Whether the request reads a shard of several slots at a cut with which that is not marked yet.
+    /// Whether the request reads a shard at a cut with which that is not marked yet.
     func mustMark(for request: ForwardedRequest, _ replica: Replica) -> Bool {
-        guard replica.isWide, case .query(let query) = request.operation, let cut = query.cut, !cut.isClosed,
+        guard case .query(let query) = request.operation, let cut = query.cut, !cut.isClosed,
             !has(.readShardsUnmarked)
         else { return false }
         return latestMark(of: replica) < cut.number
@@ -220,28 +217,20 @@ extension BackupCuts {
     func keepOriginals(changedBy entry: LogEntry, after previous: Version, in replica: Replica) {
         guard cuts.isAnyOpen else { return }
         let slot: Slot = replica.firstSlot
-        let mayMark: Bool = entry.keyCount > 1 || replica.isWide
-        let mark: CutMark? = mayMark ? entry.entry(of: CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) } : nil
-        for known in cuts.known where replica.isWide ? !known.cut.isClosed : slot.index >= known.cut.slotsDone {
+        let mark: CutMark? = entry.entry(of: CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) }
+        for known in cuts.known where !known.cut.isClosed {
             if let mark, !mark.forbidsSnapshot, mark.number >= known.cut.number, replica.holding == .whole,
                 let old = committedMark(of: replica), old < known.cut.number
             {
                 beginSnapshot(of: replica, at: previous, for: known)
             }
-            if replica.isWide {
-                keepShard(changedBy: entry, after: previous, replica, known)
-            } else if let snapshot = known.snapshots[slot] {
-                let isValid: Bool = snapshot.through == previous && keep(changedBy: entry, replica) { _ in snapshot }
-                snapshot.through = entry.version
-                if !isValid { cuts.bytes -= known.snapshots.removeValue(forKey: slot)?.bytes ?? 0 }
-            }
+            keepShard(changedBy: entry, after: previous, replica, known)
         }
     }
 
     private func beginSnapshot(of replica: Replica, at version: Version, for known: Cuts.Known) {
         func flush(in slot: Slot) -> FlushMarker? { keyspace.committedFlush(of: Database(in: slot), in: slot) }
         let first: Slot = replica.firstSlot
-        guard replica.isWide else { return known.snapshots[first] = SlotSnapshot(at: version, flush: flush(in: first)) }
         let flushes: [Slot: FlushMarker] = keyspace.flushing.filter(replica.holds).reduce(into: [:]) { $0[$1] = flush(in: $1) }
         dropShard(replica, known)
         known.shards[replica.shard] = ShardSnapshot(
@@ -252,7 +241,7 @@ extension BackupCuts {
         guard let whole = known.shards[replica.shard] else { return }
         func snapshot(of slot: Slot) -> SlotSnapshot? {
             guard slot.index >= known.cut.slotsDone else { return nil }
-            if known.snapshots[slot] == nil { known.snapshots[slot] = SlotSnapshot(at: whole.version, flush: nil) }
+            if known.snapshots[slot] == nil { known.snapshots[slot] = SlotSnapshot(at: whole.version) }
             return known.snapshots[slot]
         }
         guard whole.through == previous, keep(changedBy: entry, replica, in: snapshot) else { return dropShard(replica, known) }
@@ -287,10 +276,7 @@ extension BackupCuts {
         guard !cuts.known.isEmpty else { return }
         for known in cuts.known { known.shards = known.shards.filter { isCurrent(through: $1.through, of: replica($0)) } }
         var pruned: Cuts = cuts
-        pruned.prune(now: now) { known, slot, snapshot in
-            replica(slot).isWide
-                ? known.shards[replicator.shard(of: slot)] != nil : isCurrent(through: snapshot.through, of: replica(slot))
-        }
+        pruned.prune(now: now) { known, slot in known.shards[replicator.shard(of: slot)] != nil }
         cuts = pruned
     }
 
@@ -304,16 +290,14 @@ extension BackupCuts {
         let table: SlotState = SlotState(version: replica.log.commit, flushes: keyspace.committedFlushes(in: slot), snapshot: nil)
         guard let cut else { return table }
         guard let known = cuts[cut.number], !known.cut.isClosed, let mark = committedMark(of: replica) else { return nil }
-        guard mark >= cut.number else { return replica.isWide && !has(.readShardsUnmarked) ? nil : table }
-        if let whole = known.shards[replica.shard] {
-            // The originals of a slot that is done have been freed.
-            if isCurrent(through: whole.through, of: replica), slot.index >= known.cut.slotsDone {
-                return SlotState(
-                    version: whole.version, flushes: [whole.flushOfZero, whole.flushes[slot]].compactMap(\.self),
-                    snapshot: known.snapshots[slot] ?? SlotSnapshot(at: whole.version, flush: nil))
-            }
-        } else if !replica.isWide, let snapshot = known.snapshots[slot], isCurrent(through: snapshot.through, of: replica) {
-            return SlotState(version: snapshot.version, flushes: snapshot.flush.map { [$0] } ?? [], snapshot: snapshot)
+        guard mark >= cut.number else { return has(.readShardsUnmarked) ? table : nil }
+        // The originals of a slot that is done have been freed.
+        if let whole = known.shards[replica.shard], isCurrent(through: whole.through, of: replica),
+            slot.index >= known.cut.slotsDone
+        {
+            return SlotState(
+                version: whole.version, flushes: [whole.flushOfZero, whole.flushes[slot]].compactMap(\.self),
+                snapshot: known.snapshots[slot] ?? SlotSnapshot(at: whole.version))
         }
         // The backup's next cut has to be above the mark.
         raiseLatestCut(to: mark)

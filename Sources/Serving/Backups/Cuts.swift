@@ -51,14 +51,14 @@ struct Cuts {
     }
 
     /// Drops expired cuts, the snapshots of slots that are already backed up, and invalid snapshots.
-    mutating func prune(now: Instant, isValid: (Known, Slot, SlotSnapshot) -> Bool) {
+    mutating func prune(now: Instant, isValid: (Known, Slot) -> Bool) {
         for item in known where now.since(item.heardAt) > Self.lifetime { forgotten = max(forgotten, item.cut.number) }
         known.removeAll { now.since($0.heardAt) > Self.lifetime }
         isAnyOpen = known.contains { !$0.cut.isClosed }
         bytes = 0
         for item in known {
             for (slot, snapshot) in item.snapshots {
-                if slot.index >= item.cut.slotsDone, isValid(item, slot, snapshot) {
+                if slot.index >= item.cut.slotsDone, isValid(item, slot) {
                     bytes += snapshot.bytes
                 } else {
                     item.snapshots[slot] = nil

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// A shard of several slots as it was at `version`. Each of its slots gets a `SlotSnapshot` when it first changes.
+/// A shard as it was at `version`. Each of its slots gets a `SlotSnapshot` when it first changes.
 ///
 /// Invariant: the snapshot is valid only if it has seen every applied write, that is while `through` equals the commit position.
 struct ShardSnapshot {

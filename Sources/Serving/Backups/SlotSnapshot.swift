@@ -3,8 +3,7 @@ import TorcModel
 import TorcStore
 
 /// A slot as it was at `version`, kept as the difference from its table: the original of every entry that has changed since.
-///
-/// Invariant: the snapshot is valid only if it has seen every applied write, that is while `through` equals the commit position.
+/// It is valid as long as its `ShardSnapshot` is.
 final class SlotSnapshot {
     private struct Original {
         let name: [UInt8]
@@ -22,13 +21,11 @@ final class SlotSnapshot {
     private static let overheadBytes: Int = 160
 
     let version: Version
-    let flush: FlushMarker?
-    var through: Version
     private(set) var bytes: Int = 0
     /// Sorted by name, in leaves so that an insertion moves little. Only a sole leaf can be empty.
     private var leaves: [[Original]] = [[]]
 
-    init(at version: Version, flush: FlushMarker?) { (self.version, self.flush, through) = (version, flush, version) }
+    init(at version: Version) { self.version = version }
 
     /// Must be called before the table's entry changes.
     func keep(_ key: UnsafeRawBufferPointer, original read: (_ name: [UInt8]) -> Entry?) {

@@ -6,10 +6,19 @@ import XCTest
 @testable import TorcReplication
 @testable import TorcServing
 
-/// What a backup reads of two slots while transactions change both.
+/// What a backup reads of two shards while transactions change both.
 final class CutTests: XCTestCase {
-    private var ring = DatabaseRing()
+    private lazy var ring = Self.makeRing { _ in }
     private let slots = [DatabaseRing.one, DatabaseRing.two].map { $0.slot(of: []) }
+
+    private static func makeRing(_ change: (inout NodeSettings) -> Void) -> DatabaseRing {
+        let ring = DatabaseRing(count: 5) {
+            $0.layout = .auto
+            change(&$0)
+        }
+        XCTAssertEqual(ring.leader.node?.service.isOneShard, false)
+        return ring
+    }
 
     private func set(_ value: String) {
         guard case .procedure(var procedure) = ring.commands("mset {db1}a \(value) {db2}b \(value)", in: .zero) else { return }
@@ -20,6 +29,15 @@ final class CutTests: XCTestCase {
     private func openCut() -> Cut {
         ring.nodes.run(for: .milliseconds(100))
         guard case .answer(.count(let number)) = ring.ask(.query(.openCut)) else { return Cut(number: 0) }
+        return Cut(number: number)
+    }
+
+    /// Each shard is marked only by its first read or by a transaction, as the change feed's cuts are.
+    private func openCutWithoutLocks() -> Cut {
+        var number: UInt64 = 0
+        ring.nodes.run(for: .milliseconds(100))
+        ring.nodes.turn(ring.leader) { number = $0.service.backupCuts.openCut() }
+        ring.nodes.run(for: .milliseconds(100))
         return Cut(number: number)
     }
 
@@ -43,10 +61,9 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(values(0, at: openCut()), ["new", "1"])
     }
 
-    func test_backup_withoutTransactions_keepsNothingAndReadsTheTable() {
-        let cut = openCut()
-        ring.run("set later 1")
-        XCTAssertEqual(values(0, at: cut), ["1"])
+    func test_backup_withoutWrites_keepsNothing() {
+        ring.run("set earlier 1")
+        XCTAssertEqual(values(0, at: openCut()), ["1"])
         XCTAssertEqual(keptBytes, 0)
     }
 
@@ -59,23 +76,21 @@ final class CutTests: XCTestCase {
         XCTAssertEqual(values(0, at: cut), ["1"])
     }
 
-    func test_snapshot_ofAClosedCut_doesNotCountWhenAnotherCutOpens() {
-        var cuts = Cuts(now: .zero)
-        _ = cuts.note(Cut(number: 1), now: .zero)
-        cuts[1]?.snapshots[slots[0]] = SlotSnapshot(at: .zero, flush: nil)
-        XCTAssertTrue(cuts.hasSnapshot(of: slots[0]))
-        _ = cuts.note(Cut(number: 1, slotsDone: Slot.count), now: .zero)
-        _ = cuts.note(Cut(number: 2), now: .zero)
-        XCTAssertFalse(cuts.hasSnapshot(of: slots[0]))
-    }
-
-    func test_snapshot_survivesItsLeader() {
+    private func valuesAfterTheLeaderHasDied(_ change: (inout NodeSettings) -> Void) -> [String]? {
+        ring = Self.makeRing(change)
         set("old")
         let cut = openCut()
         set("new")
         ring.nodes.kill(ring.leader)
         ring.nodes.run(for: .seconds(3))
-        XCTAssertEqual(values(0, at: cut), ["old"])
+        return values(0, at: cut)
+    }
+
+    func test_snapshot_survivesItsLeader() {
+        XCTAssertEqual(valuesAfterTheLeaderHasDied { _ in }, ["old"])
+        #if DEFECTS
+            XCTAssertNil(valuesAfterTheLeaderHasDied { $0.replication.defect = .keepCutsSecret })
+        #endif
     }
 
     private func restartAll() throws {
@@ -86,9 +101,9 @@ final class CutTests: XCTestCase {
     }
 
     private func valuesAfterAllHaveRestarted(_ change: (inout NodeSettings) -> Void) throws -> [String]? {
-        ring = DatabaseRing(change)
+        ring = Self.makeRing(change)
         set("old")
-        let cut = openCut()
+        let cut = openCutWithoutLocks()
         XCTAssertEqual(values(1, at: cut), ["old"])
         try restartAll()
         set("new")
@@ -103,8 +118,7 @@ final class CutTests: XCTestCase {
     }
 
     /// The cut's number lies ahead of the ring's time, as after the clocks have gone back.
-    private func valuesAfterARestartWithEarlierClocks(_ change: (inout NodeSettings) -> Void) throws -> [String]? {
-        ring = DatabaseRing(change)
+    private func valuesAfterARestartWithEarlierClocks() throws -> [String]? {
         set("old")
         let (number, order) = (openCut().number + 60_000, [0, 1].sorted { slots[$0] < slots[$1] })
         XCTAssertEqual(values(order[0], at: Cut(number: number)), ["old"])
@@ -114,34 +128,22 @@ final class CutTests: XCTestCase {
     }
 
     func test_cut_thatAllNodesHaveForgotten_isLostWhateverTheClocksSay() throws {
-        XCTAssertNil(try valuesAfterARestartWithEarlierClocks { _ in })
-        #if DEFECTS
-            XCTAssertEqual(try valuesAfterARestartWithEarlierClocks { $0.replication.defect = .reopenForgottenCuts }, ["new"])
-        #endif
+        XCTAssertNil(try valuesAfterARestartWithEarlierClocks())
     }
 
-    /// Only the leader of the first slot has been asked before it dies.
-    private func valuesAfterTheFirstLeaderHasDied(_ change: (inout NodeSettings) -> Void) -> [String]? {
-        ring = DatabaseRing(change)
+    func test_transaction_atTheNextLeaderOfASlotThatWasRead_comesAfterTheCut() {
         set("old")
-        let cut = openCut()
+        let cut = openCutWithoutLocks()
         XCTAssertEqual(values(0, at: cut), ["old"])
         ring.nodes.kill(ring.leader)
         ring.nodes.run(for: .seconds(3))
         set("new")
-        return values(1, at: cut)
-    }
-
-    func test_transaction_atTheNextLeaderOfASlotThatWasRead_comesAfterTheCut() {
-        XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { _ in }, ["old"])
-        #if DEFECTS
-            XCTAssertEqual(valuesAfterTheFirstLeaderHasDied { $0.replication.defect = .keepCutsSecret }, ["new"])
-        #endif
+        XCTAssertEqual(values(1, at: cut), ["old"])
     }
 
     /// One node counts the opening of a link as a cut, and no transaction carries that number to the others.
     private func highestNumbersAfterALinkHasOpened(_ change: (inout NodeSettings) -> Void) -> Set<UInt64> {
-        ring = DatabaseRing(change)
+        ring = Self.makeRing(change)
         let nodes = ring.nodes.hosts.compactMap(\.node)
         for node in nodes { _ = node.service.backupCuts.latestCut }
         ring.nodes.run(for: .seconds(1))
@@ -162,6 +164,7 @@ final class CutTests: XCTestCase {
         for closes in [true, false] {
             let cut = openCut()
             set("new")
+            ring.nodes.run(for: .milliseconds(100))
             XCTAssertGreaterThan(keptBytes, 0)
             if closes { _ = ring.ask(.query(.closeCut(cut.number))) }
             ring.nodes.run(for: .seconds(closes ? 1 : 301))
@@ -171,7 +174,7 @@ final class CutTests: XCTestCase {
     }
 
     func test_snapshot_beyondItsMemory_losesTheCutAndNoWrite() {
-        ring = DatabaseRing { $0.serving.snapshotBytesMax = 10 }
+        ring = Self.makeRing { $0.serving.snapshotBytesMax = 10 }
         let cut = openCut()
         set("new")
         XCTAssertNil(values(0, at: cut))
@@ -180,11 +183,9 @@ final class CutTests: XCTestCase {
 
     func test_move_duringABackup_leavesTheKeyInOneDatabase() {
         ring.run("set ball 1")
-        let (cut, places) = (
-            openCut(), [DatabaseRing.one, DatabaseRing.two].map { Relocation.Place(Array("ball".utf8), in: $0) }
-        )
+        let cut = openCut()
         XCTAssertEqual(values(1, at: cut), [])
-        XCTAssertEqual(ring.ask(.relocation(.whole(.move(places[0], to: places[1]))))?.mayHaveWritten, true)
+        XCTAssertEqual(ring.run("move ball 2"), ":1")
         XCTAssertEqual(values(0, at: cut), ["1"])
     }
 
@@ -192,19 +193,9 @@ final class CutTests: XCTestCase {
         ring.run("set ball 1")
         let cut = openCut()
         XCTAssertEqual(values(1, at: cut), [])
-        XCTAssertEqual(ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two))))?.mayHaveWritten, true)
+        XCTAssertEqual(ring.run("swapdb 1 2"), "+OK")
         XCTAssertEqual(values(0, at: cut), ["1"])
         XCTAssertEqual(values(1, at: openCut()), ["1"])
-    }
-
-    func test_swap_thatWasLockedBeforeTheCutAndCommitsAfterIt_losesTheCut() {
-        let swap = Relocation.swap(DatabaseRing.one, DatabaseRing.two)
-        guard case .written(let version, _, _) = ring.ask(.relocation(.lock(swap, home: nil)), in: slots[1]) else {
-            return XCTFail("no lock")
-        }
-        let cut = openCut()
-        XCTAssertEqual(ring.ask(.relocation(.commit(version)), in: slots[1])?.mayHaveWritten, true)
-        XCTAssertNil(values(1, at: cut))
     }
 
     func test_preparation_thatIsRefused_doesNotLoseTheCut() {
@@ -221,7 +212,7 @@ final class CutTests: XCTestCase {
         let all = (1...40).map { Cut(number: $0) }
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, all)
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
-        cuts.prune(now: .zero + .seconds(301)) { _, _, _ in true }
+        cuts.prune(now: .zero + .seconds(301)) { _, _ in true }
         XCTAssertEqual(all.filter { cuts.note($0, now: .zero) }, [])
     }
 

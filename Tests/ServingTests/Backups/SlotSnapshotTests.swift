@@ -23,7 +23,7 @@ final class SlotSnapshotTests: XCTestCase {
             }
             var table = Table()
             for name in names { table[name] = entry() }
-            let (original, snapshot) = (table, SlotSnapshot(at: .zero, flush: nil))
+            let (original, snapshot) = (table, SlotSnapshot(at: .zero))
             var (found, isLast) = ([KeyedEntry](), false)
             while !isLast {
                 for name in names.shuffled(using: &random).prefix(names.count / 4 + 1) {

@@ -86,9 +86,7 @@ final class ChecksTests: XCTestCase {
     func test_read_ofAnOlderValueThanWasAnswered_isStale() throws {
         let ring = ring([.one(.set), .one(.set), .one(.get)])
         begin(3, in: ring)
-        let model = try model(ring)
-        let place = try XCTUnwrap(model.committed.values.first { $0.keyIndex == 1 }?.entry)
-        let first = try XCTUnwrap(place.entry(of: ring.world.keys[0], in: model.slot))
+        let first = try XCTUnwrap(try model(ring).states[ring.world.keys[0]]?.first?.entry)
         XCTAssertEqual(answer(3, .found(first), in: ring), .stale)
     }
 

@@ -16,7 +16,7 @@ package struct DefectHunt: Sendable {
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
-        .keepCutsSecret, .keepCutNumbersSecret, .reopenForgottenCuts, .applyStaleDifferences, .inquireInDatabaseZero,
+        .keepCutsSecret, .keepCutNumbersSecret, .applyStaleDifferences, .inquireInDatabaseZero,
         .abandonAcceptedRepairs, .keepCorruptRecentWrites, .applyBeyondTheHeldEpoch, .readShardsUnmarked,
         .prepareAcrossCuts, .reshapeWithoutRequestIDs, .reshapeWhileFlushing, .reshapeWithoutCutMarks, .retryPastTheAnchor,
         .resendTogetherAfterSplit, .servePastKeyLocks, .uniteWithoutTheParts, .thawEarly, .skipSlotsOfPartialCopies,
