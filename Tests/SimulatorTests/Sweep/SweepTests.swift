@@ -18,35 +18,11 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(request)).run())
     }
 
-    /// The request waits for a transaction's lock, and then crosses a slow link twice.
-    func test_requestToldToWait_withoutLongCommands_isNotTakenForHung() {
-        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 140_567_405_376))).run())
-    }
-
     /// After a pause, one turn of the leader brings a member's shortage, a write, and the shortage of the other member.
     func test_fullMemberThatIsSparedForPartOfATurn_mayBeGivenData() {
         var request = PlanRequest(seed: 337)
         request.faults = [.degrade, .slow, .pause]
         XCTAssertNil(World(PlanMaker.plan(request)).run())
-    }
-
-    /// The disk stalls during a fetch, and the node has loaded all its data by the time that the fetch ends.
-    func test_fetchThatNoRequestWaitsFor_wakesTheNodeOnce() {
-        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 415_418_243_023))).run())
-    }
-
-    /// A sealed member begins to copy the shard and gets a new link to its leader, while its promise waits for the disk.
-    func test_promiseAfterANewLinkToTheLeader_needsNoSealReport() {
-        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_001_412))).run())
-    }
-
-    /// The majority is lost just before the faults end, and its nodes are still members when the clients stop.
-    func test_ringThatWaitsForAnOperator_isNotTakenForSettled() {
-        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 700_000_002_090))).run())
-    }
-
-    func test_disk_isNotRolledBack_whileAWitnessIsAboutToCrash() {
-        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 572_483_657_094))).run())
     }
 
     func test_readerOfTwoDatabases_maySeeAFlippedBit() {

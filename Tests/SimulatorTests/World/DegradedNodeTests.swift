@@ -71,7 +71,7 @@ final class DegradedNodeTests: XCTestCase {
                 let (node, note) = (scene.leader.number, "\(trouble), seed \(seed)")
                 let (leaders, waits) = scene.run(seconds: 24, trouble, of: node)
                 XCTAssertFalse(leaders.dropFirst(19).contains(node), note)
-                XCTAssertLessThanOrEqual(changes(leaders, from: node), 1, note)
+                XCTAssertLessThanOrEqual(changes(leaders, from: node), 1, "\(note): \(leaders)")
                 XCTAssertEqual(waits.count, 48, note)
                 XCTAssertLessThan(waits.dropFirst(20).max() ?? .zero, .milliseconds(20), note)
                 XCTAssertLessThan(waits.max() ?? .zero, .milliseconds(1_900), note)

@@ -11,7 +11,7 @@ extension Plan {
         _ change: (inout WorldSettings) -> Void = { _ in }
     ) -> Plan {
         var settings = WorldSettings()
-        settings.slots = 2
+        (settings.slots, settings.replication.mergeAfter) = (2, .seconds(1))
         change(&settings)
         return Plan(
             seed: seed, nodes: nodes, members: members ?? nodes, span: span, settings: settings, steps: steps,

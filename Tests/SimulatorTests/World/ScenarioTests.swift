@@ -29,14 +29,15 @@ final class ScenarioTests: XCTestCase {
     /// Where the system of the killed process ends its connections: who hears nothing waits for `failoverAfter`.
     func test_killedPrimary_underLoad_noClientOfALivingNodeSeesAnError() {
         for seed in UInt64(1)...6 {
-            let killed = Int(seed % 3)
+            // The first node leads the ring's one shard.
+            let (layout, killed): (DatabaseLayout, Int) = seed <= 3 ? (.auto, 0) : (.always, Int(seed % 3))
             let answers = Answers()
             let plan = Plan.small(
                 seed: seed, span: .seconds(6),
                 steps: [Step(at: .seconds(2), fault: .crash(killed, afterEffects: nil))],
                 clients: ClientOperation.load(clients: 6, keys: 12)
             ) {
-                $0.slots = 6
+                ($0.slots, $0.layout) = (6, layout)
                 $0.unheardBreakPermille = 0
             }
             let world = World(plan, print: answers.read)

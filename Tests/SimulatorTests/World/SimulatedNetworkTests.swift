@@ -43,7 +43,8 @@ final class SimulatedNetworkTests: XCTestCase {
             XCTAssertEqual(heard.map(\.number), Array(0..<UInt64(heard.count)), "seed \(seed)")
             for item in heard { XCTAssertLessThanOrEqual(item.at, brokenAt) }
             if heard.count < 100 { cut += 1 }
-            // They have dialled again.
+            // They dial again.
+            XCTAssertTrue(ring.world.run(upTo: .seconds(10)) { (try? ring.link(0, 1)).map { $0.brokenAt == nil } == true })
             ring.say(200, from: 0, to: 1)
             ring.world.run(for: .seconds(1))
             XCTAssertEqual(ring.heard(from: 0, to: 1).last?.number, 200)

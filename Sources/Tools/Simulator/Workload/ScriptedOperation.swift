@@ -67,10 +67,11 @@ struct ScriptedOperation {
 }
 
 extension Database {
-    /// Simulated clients know their keys by their names, and no key of a sharded database 0 looks like one of another database.
+    /// Simulated clients know their keys by their names. A name does not say which database of one slot it belongs to, so the keys do.
+    var simulatedPrefix: [UInt8] { name(of: self == .zeroInOneSlot ? Array("0:".utf8) : []) }
+
     init(ofSimulated name: [UInt8]) {
-        let (one, single): (Database, Database) = (Database(number: 1), .zeroInOneSlot)
-        self = name.starts(with: one.name(of: [])) ? one : name.starts(with: single.name(of: [])) ? single : .zero
+        self = [.zeroInOneSlot, Database(number: 1)].first { name.starts(with: $0.simulatedPrefix) } ?? .zero
     }
 }
 

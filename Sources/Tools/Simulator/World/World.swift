@@ -102,7 +102,7 @@ package final class World {
         while slots.count < settings.slots {
             let text: String = settings.serving.alwaysAsync.flatMap { tag == 0 ? "db\($0.number)" : nil } ?? "\(tag)"
             let database: Database = tag == 0 && settings.hasScripts ? Database(number: 1) : settings.layout.zero
-            let probe: [UInt8] = database == .zero ? Array("{\(text)}".utf8) : database.name(of: [])
+            let probe: [UInt8] = database == .zero ? Array("{\(text)}".utf8) : database.simulatedPrefix
             if slots.insert(Slot(ofSimulated: probe)).inserted {
                 for number in 0..<settings.keysPerSlot { keys.append(probe + Array("key\(number)".utf8)) }
             }
