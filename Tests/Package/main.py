@@ -158,7 +158,9 @@ def check_archive(machine, login, application):
 def upgrade(machines, login, application):
     for machine in machines:
         before = machine('systemctl show -p MainPID torc')
+        machine('systemctl start torc-backup.timer')
         machine(f"apt install --yes ./second.deb; {login}; {documented('torc status')}")
+        machine('systemctl is-active torc-backup.timer; systemctl stop torc-backup.timer')
         assert machine('systemctl show -p MainPID torc') != before
         application.await_writes()
     machines[1]('systemctl kill --kill-whom=main --signal=KILL torc')
