@@ -53,11 +53,7 @@ package enum Limits {
     package static let backlogBytesMax = 64 * 1024 * 1024
     /// Values that a primary holds for reads that wait for their majority; then `busy`.
     package static let heldReadBytesMax = 256 * 1024 * 1024
-    /// Pending writes of one slot. Further ones wait at the gate.
-    package static let pendingWritesPerSlotMax = 8_192
-    /// Pending writes of a shard with several slots, which may get all of a node's requests.
-    package static let pendingWritesPerShardMax: Int = requestsInFlightMax
-    /// The same limit in bytes, for any shard. Even a short append logs the whole value.
+    /// The pending writes of a shard. Even a short append logs the whole value.
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024
     /// Writes of one batch.
     package static let batchWritesMax = 4_096
@@ -79,9 +75,8 @@ package enum Limits {
     package static let rememberedReplyBytesMax = 256
     /// Such entries of one slot; then `busy`.
     package static let keptReplyBytesPerSlotMax = 512 * 1024 * 1024
-    /// What SWAPDB, MOVE or COPY takes to other shards. In a relocation a key counts as `relocationBytesPerKey` at least.
+    /// What SWAPDB, MOVE or COPY takes to other shards.
     package static let relocationBytesMax = 1024 * 1024 * 1024
-    package static let relocationBytesPerKey = 4096
     /// Request ids that a slot remembers however old they are.
     package static let requestIDsPerSlotMin = 64
     /// Request ids that a shard keeps once no coordinator retries their writes any more.

@@ -147,7 +147,7 @@ package struct FeedCursor {
 }
 
 extension LogEntry {
-    /// Shows each change of a wide shard's entry, patches included.
+    /// Shows each change of an entry, patches included.
     func forEachPlacedChange(_ body: (ChangeView, Slot) -> Void) {
         let isShown: Bool = forEachView { change in
             if let slot = change.slot { body(change, slot) }

@@ -66,8 +66,7 @@ extension HTTPConversation {
     /// `POST /cluster/feed`: the node answers from its own memory.
     func readFeed(_ request: FeedRequest) -> HTTPResponse {
         guard let reply = clients.ring?.readFeed(request) else {
-            guard clients.ring?.isReady == true else { return HTTPResponse(HTTPFault(.unavailable("this node is not ready"))) }
-            return HTTPResponse(HTTPFault(.conflict, StandbyJob.needsWideShards))
+            return HTTPResponse(HTTPFault(.unavailable("this node is not ready")))
         }
         var writer: ByteWriter = ByteWriter(reserving: reply.answers.reduce(1_024) { $0 + $1.size })
         writer.write(reply)

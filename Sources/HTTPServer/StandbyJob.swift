@@ -12,9 +12,6 @@ import TorcProtocol
 final class StandbyJob {
     private typealias Writes = [(slot: Slot, write: MirrorWrite)]
 
-    static let needsWideShards: String =
-        "this ring has a log for each slot, which the change feed cannot follow: run torc RING sharding=auto, and wait for the merges"
-
     /// A shard's changes are divided into writes of about this size, where one slot ends.
     private static let writeBytes: Int = 1 << 20
     private static let writeChanges: Int = Limits.batchWritesMax
@@ -78,7 +75,7 @@ final class StandbyJob {
     }
 
     /// The writes of a request, and those that release the readers afterwards. A batch that is one log entry holds no reader.
-    /// - Returns: nil if some slot is in no wide shard that this node knows.
+    /// - Returns: nil if some slot is in no shard that this node knows.
     private func rounds(of request: MirrorWrite) -> (writes: Writes, releases: Writes)? {
         guard var writes = divide(request) else { return nil }
         if request.part == .whole, writes.count <= 1 { return (writes, []) }
@@ -86,8 +83,8 @@ final class StandbyJob {
         guard request.part != .leading else { return (writes, []) }
         var epochs: [Slot: Epoch] = Dictionary(writes.map { ($0.slot, $0.write.epoch) }) { first, _ in first }
         for slot in request.part == .last ? Array(Slot.all) : [] {
-            guard let configuration = ring?.configuration(of: slot), let shard = configuration.shard else { return nil }
-            epochs[shard.firstSlot] = configuration.epoch
+            guard let configuration = ring?.configuration(of: slot) else { return nil }
+            epochs[configuration.shard.firstSlot] = configuration.epoch
         }
         let releases: Writes = epochs.map { slot, epoch in
             var release: MirrorWrite = MirrorWrite(.changes, mask: request.mask)
@@ -103,7 +100,7 @@ final class StandbyJob {
         var known: (slot: Slot, shard: ShardID, epoch: Epoch)?
         func index(for slot: Slot, adding bytes: Int) -> Int? {
             let isNewSlot: Bool = known?.slot != slot
-            if isNewSlot { known = ring?.configuration(of: slot).flatMap { item in item.shard.map { (slot, $0, item.epoch) } } }
+            if isNewSlot { known = ring?.configuration(of: slot).map { (slot, $0.shard, $0.epoch) } }
             guard let (_, shard, epoch) = known else { return nil }
             let factor: Int = isNewSlot ? 1 : Self.slotFactor
             if let last = open[shard], last.bytes < Self.writeBytes * factor,

@@ -55,7 +55,6 @@ extension RedisConversation {
             awaitPublishing { [unowned self] in carryOut(call) }
         case .procedure(let call): carryOut(call)
         case .script(let info, let slot): carryOut(script: command, info, in: slot)
-        case .relocation(let relocation): send(command, as: relocation)
         case .watch(let keys): schedule(WatchJob(keys, in: session.database))
         case .wait(let replicas, let patience): schedule(WaitJob(replicas, patience))
         // Clients probe with CLUSTER once, and the reply depends on the ring's layout.

@@ -182,9 +182,9 @@ package final class Replicator {
     func setConfiguration(_ configuration: Configuration, of replica: Replica) {
         let isFirst: Bool = !isConfigured(replica.shard)
         configurations.set(configuration, of: replica)
-        guard isFirst, let wide = replica.wide else { return }
+        guard isFirst else { return }
         claimSlots(for: replica)
-        wide.needsSplit = targets.divides(wide.slots)
+        replica.slotTallies.needsSplit = targets.divides(replica.slots)
     }
 
     /// Forgets shards whose slots are about to belong to others.
@@ -217,14 +217,17 @@ package final class Replicator {
     }
 
     func noteReconfigured(_ replica: Replica) { configurations.noteChange(of: replica.shard) }
-    func configurationDigests() -> [UInt64] { configurations.digests() }
+    /// False until this node has heard how the ring is divided.
+    package var knowsAllShards: Bool { configurations.slots.count == settings.slotCount }
+
+    func configurationDigest() -> UInt64 { configurations.digest() }
     func interned(_ members: [Member]) -> [Member] { configurations.shared(members) }
 
     /// The ring records have changed.
     package func onTargets(_ targets: Targets) {
         if !targets.placesLike(self.targets) { merger.onNewPlacement() }
         self.targets = targets
-        for (shard, slots) in configurations.wideShards { replica(shard).wide?.needsSplit = targets.divides(slots) }
+        for replica in configuredReplicas { replica.slotTallies.needsSplit = targets.divides(replica.slots) }
         peers.setReadReplicas(targets.readers)
         census.onNewTargets(for: configurations.shards)
         for replica in configuredReplicas
@@ -251,7 +254,7 @@ package final class Replicator {
     /// A message or write of this size is passing through this node.
     package func onTransfer(of bytes: Int) { sizeAllowance.note(bytes: bytes, now: now, timeout: settings.requestTimeout) }
 
-    /// Call it in each tick while a transaction or relocation holds these slots.
+    /// Call it in each tick while a transaction holds these slots.
     package func onTransaction(over slots: Int) { sizeAllowance.note(slots: slots, now: now, timeout: settings.requestTimeout) }
 
     /// How long a peer may be silent. It copies a large value within one turn, in which it sends nothing.
@@ -283,6 +286,9 @@ package final class Replicator {
         batch.sync()
         unsaved.addRecord(of: replica)
     }
+
+    /// Writes the shard's `ShardProgress`, as it is at the end of the turn.
+    func markProgress(of replica: Replica) { if store.isPersistent { unsaved.addProgress(of: replica) } }
 
     func deferHeld(_ replica: Replica) {
         replica.isHeldDurably = false

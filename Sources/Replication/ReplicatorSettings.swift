@@ -40,8 +40,8 @@ package struct ReplicatorSettings: Sendable {
     package var startsPerTurnMax = 64
     /// The most shards reviewed in one turn after the ring or a connection has changed.
     package var reviewsPerTurnMax = 64
-    /// The most groups of 256 configurations sent to lagging nodes in one turn.
-    package var groupsSentPerTurnMax = 8
+    /// The most pending writes of a shard, which may get all of a node's requests. Further ones wait at the gate.
+    package var pendingWritesMax: Int = Limits.requestsInFlightMax
     /// The most surplus copies that ask in one tick whether they may be dropped.
     package var dropQueriesPerTickMax = 128
     /// How long a proposal waits for a majority. Later rounds wait longer.

@@ -21,8 +21,8 @@ package struct ServingSettings: Sendable {
     package var garbagePagesMax: Int = 256
     /// Flushed keys that one write removes.
     package var flushedKeysPerWriteMax: Int = 512
-    /// Entries that one step of a relocation goes through.
-    package var relocationEntriesMax: Int = 1_024
+    /// The records that one step of a walk visits (`WalkBudget`).
+    package var walkEntriesMax: Int = 1_024
     /// Long replies that one slot keeps for their coordinators; then it is busy.
     package var keptReplyBytesMax: Int = Limits.keptReplyBytesPerSlotMax
     /// Changes of a long command that one log entry stages or applies. Requests for other slots wait for that.

@@ -15,7 +15,7 @@ extension ShardService: ReplicationDelegate {
 
     package func onConfirmationsChanged() { readPath.hurry() }
     package func onResume(of replica: Replica) {
-        if replica.isWide { slotLocks.restoreLocks(of: replica) }
+        slotLocks.restoreLocks(of: replica)
         feed.onResume(of: replica)
         admission.resume(replica)
     }

@@ -15,7 +15,7 @@ package final class ShardService {
             if parameters != oldValue { memory.onParametersChanged() }
         }
     }
-    package var layout: DatabaseLayout = .sharded
+    package var layout: DatabaseLayout = .auto
 
     package let lockTable: LockTable = LockTable()
     package let admission: Admission
@@ -112,15 +112,11 @@ package final class ShardService {
 
     /// True if all slots share a log, as far as this node knows.
     package var isOneShard: Bool {
-        layout == .oneShard
-            || layout.hasWideShards
-                && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).spansRing } == true
+        layout == .oneShard || replicator.configurations.shards.count == 1 && replicator.knowsAllShards
     }
 
     /// True if the ring is one shard that is about to split.
-    package var isSplitDue: Bool {
-        isOneShard && replicator.configurations.wideShards.first.map { replicator.replica($0.shard).needsSplit } == true
-    }
+    package var isSplitDue: Bool { isOneShard && replicator.configuredReplicas.contains(where: \.needsSplit) }
 
     /// A transaction that locks keys here now comes after every `Cut` up to this number.
     package var latestCut: UInt64 { backupCuts.latestCut }

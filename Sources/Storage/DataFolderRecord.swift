@@ -3,19 +3,19 @@ import TorcModel
 
 /// The file `torc` of a data folder: lines of a name and a value, the first of them the format.
 ///
-///     format 16
+///     format 18
 ///     node server1
 ///     disk 9f86d081884c7d65
 ///     ring 60303ae22b998861        (once known)
 ///     db0 single                   (in such a ring only)
-///     sharding auto                (or never; in a ring with wide shards only)
+///     sharding auto                (or always, or never; if the flag decided it)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
-    static let format = 17
+    static let format = 18
     /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
     static let singleFormat: Int = 10
-    /// Format 11 in a ring with wide shards, whose configurations and log entries name slots: the first that has the line
+    /// Format 11 in a ring whose configurations and log entries name slots: the first that has the line
     /// `sharding`, and the only one that must.
     static let oneShardFormat: Int = 12
     /// Those from here on are read too (`DiskStore.format`).
@@ -66,10 +66,10 @@ struct DataFolderRecord: Equatable, Sendable {
         }
         if format == Self.oneShardFormat || format > Self.oneShardFormat && values["sharding"] != nil {
             let sharding: String = try take("sharding")
-            guard let wide = DatabaseLayout.allCases.first(where: { $0.sharding == sharding }), layout == .sharded else {
+            guard let named = DatabaseLayout.allCases.first(where: { $0.sharding == sharding }), layout == .sharded else {
                 throw .damaged("bad sharding")
             }
-            layout = wide
+            layout = named
         }
         guard let node = NodeID(try take("node")) else { throw .damaged("bad node") }
         guard let disk = UInt64(try take("disk"), radix: 16), disk != 0 else { throw .damaged("bad disk") }

@@ -19,7 +19,7 @@ package enum MetaKey: Hashable, Sendable {
     case progress(ShardID)
     /// A recent request id of a slot, under the version of its write.
     case request(ShardID, Version)
-    /// The tally of one slot of a wide shard (`TallyRun`).
+    /// The tally of one slot (`TallyRun`).
     case tally(Slot)
     /// What the node knows of the ring.
     case ring

@@ -17,7 +17,7 @@ package enum PeerMessage: Equatable, Sendable {
     indirect case records(RecordExchange)
     /// For each group of 256 slots a digest of the epochs known: who sees a difference sends its
     /// configurations of that group.
-    case configurationDigests([UInt64])
+    case configurationDigest(UInt64)
     /// Decided configurations. Who knows a later one answers with it.
     case configurations([ShardConfiguration])
 
@@ -141,7 +141,7 @@ extension PeerMessage: WireFormat {
     /// The numbers are on the wire: do not change them.
     private enum Kind: UInt8 {
         case keepAlive = 1
-        case records = 2, configurationDigests = 3, configurations = 4, settings = 5, users = 6
+        case records = 2, configurationDigest = 3, configurations = 4, settings = 5, users = 6
         case append = 10, memberState = 11, acknowledge = 12, confirmRequest = 13, confirmation = 14
         case stopping = 15, settled = 16, shortage = 17
         case freshnessQuestion = 18, freshness = 19
@@ -172,7 +172,9 @@ extension PeerMessage: WireFormat {
         case .settings(let body): Self.write(.settings, body, to: &writer)
         case .users(let body): Self.write(.users, body, to: &writer)
         case .records(let body): Self.write(.records, body, to: &writer)
-        case .configurationDigests(let digests): Self.write(.configurationDigests, digests, to: &writer)
+        case .configurationDigest(let digest):
+            writer.write(Kind.configurationDigest.rawValue)
+            writer.write(digest)
         case .configurations(let list): Self.write(.configurations, list, to: &writer)
         case .append(let list): Self.write(.append, list, to: &writer)
         case .memberState(let body): Self.write(.memberState, body, to: &writer)
@@ -271,7 +273,7 @@ extension PeerMessage: WireFormat {
         case .settings: self = .settings(try reader.read())
         case .users: self = .users(try reader.read())
         case .records: self = .records(try reader.read())
-        case .configurationDigests: self = .configurationDigests(try reader.readArray(elementBytesMin: 8))
+        case .configurationDigest: self = .configurationDigest(try reader.readUInt64())
         case .configurations: self = .configurations(try reader.readArray(elementBytesMin: 31))
         case .append: self = .append(try reader.readArray(elementBytesMin: Append.wireBytesMin))
         case .memberState: self = .memberState(try reader.read())

@@ -15,6 +15,8 @@ package enum PeerQuestion: Equatable, Sendable {
     /// A node has left: the receiver is to know that for who asks.
     case departed(DepartureProof)
     case command(CommandQuestion)
+    /// Whether the receiver's flags let a migrated ring become `sharding=auto`. A refusal names the flag.
+    case mayShardAutomatically
 }
 
 package enum PeerAnswer: Equatable, Sendable {
@@ -46,7 +48,7 @@ package struct KeyCopy: Equatable, Sendable {
 extension PeerQuestion: WireFormat {
     /// The first byte; on the wire: do not change them.
     private enum Kind: UInt8 {
-        case sizes = 1, copy = 2, leave = 3, stay = 4, mayLeave = 5, departed = 6, copyInDatabase = 16
+        case sizes = 1, copy = 2, leave = 3, stay = 4, mayLeave = 5, departed = 6, mayShardAutomatically = 7, copyInDatabase = 16
         case command = 120
     }
 
@@ -61,6 +63,7 @@ extension PeerQuestion: WireFormat {
             if database != .zero { writer.write(database.number) }
         case .leave: writer.write(Kind.leave.rawValue)
         case .stay: writer.write(Kind.stay.rawValue)
+        case .mayShardAutomatically: writer.write(Kind.mayShardAutomatically.rawValue)
         case .mayLeave(let node):
             writer.write(Kind.mayLeave.rawValue)
             writer.write(node)
@@ -83,6 +86,7 @@ extension PeerQuestion: WireFormat {
             self = .copy(key: key, database: DatabaseLayout.single.resolve(Database(number: try reader.readUInt8())))
         case .leave: self = .leave
         case .stay: self = .stay
+        case .mayShardAutomatically: self = .mayShardAutomatically
         case .mayLeave: self = .mayLeave(try reader.read())
         case .departed: self = .departed(try reader.read())
         case .command: self = .command(try reader.read())

@@ -50,12 +50,12 @@ package struct SlotCopy: Equatable, Sendable {
 
 /// What a node says before a repair.
 package struct RepairReport: Equatable, Sendable {
-    /// Of the configurations that it knows, as in `configurationDigests`.
-    package let digests: [UInt64]
+    /// Of the configurations that it knows, as in `configurationDigest`.
+    package let digest: UInt64
     package let copies: [SlotCopy]
 
-    package init(digests: [UInt64], copies: [SlotCopy]) {
-        self.digests = digests
+    package init(digest: UInt64, copies: [SlotCopy]) {
+        self.digest = digest
         self.copies = copies
     }
 }
@@ -112,12 +112,12 @@ extension SlotCopy: WireFormat {
 
 extension RepairReport: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(digests)
+        writer.write(digest)
         writer.write(copies)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let digests: [UInt64] = try reader.readArray(elementBytesMin: 8)
-        self.init(digests: digests, copies: try reader.readArray(elementBytesMin: SlotCopy.wireBytesMin))
+        let digest: UInt64 = try reader.readUInt64()
+        self.init(digest: digest, copies: try reader.readArray(elementBytesMin: SlotCopy.wireBytesMin))
     }
 }
 

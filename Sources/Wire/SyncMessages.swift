@@ -12,7 +12,7 @@ package struct Fetch: Equatable, Sendable {
         case compare(KeyRange, digest: UInt64)
         /// The sender has these entries there, in key order, and wants what makes them right.
         case difference(KeyRange, names: [EntryName])
-        /// The sender has these digests in the next slots of a wide shard, and wants to know which of them it can skip.
+        /// The sender has these digests in the next slots of a shard, and wants to know which of them it can skip.
         case equalSlots(from: Slot, digests: [UInt64])
 
         package var isLog: Bool {
@@ -141,40 +141,28 @@ package struct CopyTail: Equatable, Sendable {
     package let requests: [RememberedRequest]
     /// The version of the last request id that was forgotten.
     package let forgotten: Version
-    /// Nil: the sender does not say, as earlier programs do not.
-    package let unmarked: UnmarkedRequests?
-    /// The encoded ids from before a recent split or merge, or empty. They are sent only together with `unmarked`.
+    package let unmarked: UnmarkedRequests
+    /// The encoded ids from before a recent split or merge, or empty.
     package var inherited: [UInt8] = []
 
-    package init(requests: [RememberedRequest], forgotten: Version, unmarked: UnmarkedRequests?) {
+    package init(requests: [RememberedRequest], forgotten: Version, unmarked: UnmarkedRequests) {
         self.requests = requests
         self.forgotten = forgotten
         self.unmarked = unmarked
     }
 }
 
-/// `unmarked` stands before the requests, as two of writes that nobody will send again: earlier programs pass over those.
 extension CopyTail: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        // Earlier programs store each under its version: the next one takes its place.
-        let version = requests.first?.version ?? forgotten
-        // A third word says that `inherited` follows.
-        let words = unmarked.map { [$0.clients, $0.coordinators] + (inherited.isEmpty ? [] : [.zero]) } ?? []
-        let heads = words.map { word in
-            RememberedRequest(
-                request: RequestID(own: word), version: version, timestamp: Timestamp(milliseconds: 0), answer: BriefAnswer())
-        }
-        writer.write(heads + requests)
+        writer.write(requests)
         writer.write(forgotten)
-        if words.count == 3 { writer.write(inherited) }
+        writer.write(unmarked)
+        writer.write(inherited)
     }
+
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let requests: [RememberedRequest] = try reader.readArray(elementBytesMin: 34)
-        let words = requests.prefix { $0.request.isOwn }.map { Version(rawValue: $0.request.number) }
-        self.requests = Array(requests.dropFirst(words.count))
-        forgotten = try reader.read()
-        unmarked = words.count >= 2 ? UnmarkedRequests(clients: words[0], coordinators: words[1]) : nil
-        if words.count == 3 { inherited = try reader.readBytes(max: Limits.valueBytesMax) }
+        try self.init(requests: reader.readArray(elementBytesMin: 34), forgotten: reader.read(), unmarked: reader.read())
+        inherited = try reader.readBytes(max: Limits.valueBytesMax)
     }
 }
 

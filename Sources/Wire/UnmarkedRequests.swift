@@ -3,6 +3,8 @@ import TorcModel
 
 /// Up to where a slot may have forgotten request ids without a trace, of either kind; zero: it has not.
 package struct UnmarkedRequests: Equatable, Sendable {
+    package static let zero: UnmarkedRequests = UnmarkedRequests(clients: .zero, coordinators: .zero)
+
     package let clients: Version
     package let coordinators: Version
 

@@ -156,7 +156,7 @@ final class FeedCursorTests: XCTestCase {
 
     func test_timeCut_hasATwoPhaseCommitFromItsDecisionOn() throws {
         let (home, other) = (SlotLock.ID(slot: slot(0), version: version(70)), SlotLock.ID(slot: slot(1), version: version(80)))
-        var lock = SlotLock(other, home: home, for: nil)
+        var lock = SlotLock(other, home: home)
         lock.intent = .changes([])
         let found = try states(
             at: [200, 400], of: [(300, [set("X"), put(home.nameOfDecision, encoded(other))])],
@@ -169,7 +169,7 @@ final class FeedCursorTests: XCTestCase {
 
     func test_timeCut_hasAllPiecesOfALongCommandOrNone_andTheWritesBetweenThemByTheirTimes() throws {
         let (id, name) = (SlotLock.ID(slot: slot(0), version: version(2)), SlotLock.name(in: slot(0)))
-        var lock = SlotLock(id, home: id, for: nil)
+        var lock = SlotLock(id, home: id)
         let open = put(name, encoded(lock))
         lock.state = .committed
         let committed = put(name, encoded(lock))

@@ -47,7 +47,8 @@ final class DatabaseLayoutTests: XCTestCase {
     }
 
     func test_swapWithZeroInOneSlot_locksTwoSlots() {
-        XCTAssertEqual(Relocation.swap(.zero, Database(number: 1)).resolved(in: .single).slots.count, 2)
+        XCTAssertEqual(
+            Relocation.swap(.zero, Database(number: 1)).resolved(in: .single), .swap(.zeroInOneSlot, Database(number: 1)))
     }
 
     func test_history_keepsTheFoundingLayoutThroughChanges() throws {

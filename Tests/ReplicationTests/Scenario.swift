@@ -32,7 +32,7 @@ final class Scenario {
     private var output: [String] = []
 
     init() {
-        for node in nodes { start(node).bootstrap.found([shard.firstSlot], asOneShard: true) { _ in nodes.map(\.member) } }
+        for node in nodes { start(node).bootstrap.found([shard.firstSlot]) { _ in nodes.map(\.member) } }
         for node in nodes { connect(node) }
         run(milliseconds: 100)
     }

@@ -65,7 +65,7 @@ final class ProtocolExamplesTests: XCTestCase {
         let computation: Computation
         switch operation {
         case .get: return entries[key].map { .found($0) } ?? .notFound
-        case .query, .procedure, .relocation, .crossSlot, .mirror: return .unavailable("no form in JSON")
+        case .query, .procedure, .lock, .crossSlot, .mirror: return .unavailable("no form in JSON")
         case .write(let write): computation = write.computed(on: entries[key], at: time)
         case .batch(let items):
             var batch = Batch(version: version, at: time) { self.entries[$0] }

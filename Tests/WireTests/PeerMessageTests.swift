@@ -40,7 +40,7 @@ final class PeerMessageTests: XCTestCase {
             .difference(
                 Difference(
                     entries: [], lacking: nil, through: nil, applied: version,
-                    tail: CopyTail(requests: [remembered], forgotten: version, unmarked: nil))),
+                    tail: CopyTail(requests: [remembered], forgotten: version, unmarked: .zero))),
             .chunk(
                 entries: EntryRun([KeyedEntry(key: [1], entry: entry), KeyedEntry(key: [2, 3], entry: entry)]),
                 through: [1], applied: version,
@@ -70,7 +70,7 @@ final class PeerMessageTests: XCTestCase {
         let status = NodeStatus(
             targets: 1, holds: 2, leads: 3, keys: 4, keysLed: 2, bytes: 5, waiting: [.init(what: "w", waitingFor: "f")])
         var messages: [PeerMessage] = [
-            .keepAlive, .configurationDigests([1, 2, 3]), .configurations([news]),
+            .keepAlive, .configurationDigest(3), .configurations([news]),
             .append([Append(shard: slot.shard, epoch: 3, previous: version, entry: set, commit: version, stable: version)]),
             .memberState(MemberState(shard: slot.shard, epoch: 3, isComplete: true, isSealed: false, position: version)),
             .foundingPlan(FoundingPlan(founder: member, records: [], replicas: 3, targetsDigest: 7)),
@@ -113,7 +113,7 @@ final class PeerMessageTests: XCTestCase {
             .repairReport(
                 number: 4,
                 RepairReport(
-                    digests: [1, 2],
+                    digest: 2,
                     copies: [
                         SlotCopy(item, .differs, .old, position: version, floor: .zero, keys: 3, digest: 4),
                         SlotCopy(item, .majorityLost, .complete, position: version, floor: version, keys: 0, digest: 0),

@@ -3,6 +3,7 @@ import XCTest
 
 @testable import TorcBase
 @testable import TorcModel
+import TorcTestShards
 @testable import TorcWire
 
 /// Every word: what is written is read back, and whatever is cut off at its end is refused.

@@ -58,7 +58,7 @@ extension PeerMessage {
     /// Whether a gateway may send it. Anything else from a gateway is dropped.
     var isAllowedFromGateway: Bool {
         switch self {
-        case .keepAlive, .request, .requests, .waiter, .awaited, .configurationDigests, .channels, .users, .settings, .question,
+        case .keepAlive, .request, .requests, .waiter, .awaited, .configurationDigest, .channels, .users, .settings, .question,
             .answer, .statusRequest, .clockQuestion, .gateway(.segment):
             true
         default: false

@@ -13,7 +13,7 @@ package struct NodeSettings: Sendable {
     /// How many copies the ring keeps of each slot.
     package var replicas = 3
     /// The layout of a ring that this node founds.
-    package var layout: DatabaseLayout = .sharded
+    package var layout: DatabaseLayout = .auto
     /// The setting `cluster-commands` of a ring that this node founds.
     package var clusterCommands: ClusterCommands = .auto
     /// The layout that the data folder records for its ring.

@@ -20,9 +20,9 @@ extension RingNode {
         let epoch: FirstEpoch? = planFirstEpoch()
         foundingPlan = epoch?.plan
         if let epoch {
-            replicator.bootstrap.found(slots, asOneShard: layout.hasWideShards, members: epoch.members(of:))
+            replicator.bootstrap.found(slots, members: epoch.members(of:))
         } else {
-            replicator.bootstrap.found(slots, asOneShard: layout.hasWideShards)
+            replicator.bootstrap.found(slots)
         }
         store.setMeta(.ring, to: RingMemory(replicas: replicas, records: foundingPlan?.records ?? [], history: nil).bytes)
         service.endTurn()

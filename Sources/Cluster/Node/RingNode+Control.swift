@@ -44,6 +44,10 @@ extension RingNode {
                 .sizes(replicator.reporter.sizes(of: slots), transferRate: UInt64(max(settings.replication.transferRate, 0))))
         case .copy(let key, let database):
             completion(.copy(service.keyspace.copy(of: database.name(of: key), in: database.slot(of: key))))
+        case .mayShardAutomatically:
+            completion(
+                settings.layout == .always
+                    ? .refused(settings.redirectsClients ? "-redis-cluster" : "-sharding always") : .done(""))
         case .leave: leaveConsent.leave(completion)
         case .stay: completion(leaveConsent.cancel())
         case .mayLeave(let node): completion(leaveConsent.mayLeave(node))

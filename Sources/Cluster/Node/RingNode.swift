@@ -116,6 +116,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         self, settings: replicatedSettings, history: history, whenDelivered: channels.whenAcknowledged)
     private(set) lazy var parameterOffer: ParameterOffer = ParameterOffer(
         settings.parameters, of: self, settings: replicatedSettings, history: history, editor: settingsEditor)
+    private lazy var shardingMigration: ShardingMigration = ShardingMigration(
+        self, settings: replicatedSettings, surveys: surveys, history: history, editor: settingsEditor)
     package private(set) lazy var surveys: Surveys = Surveys(self)
     package private(set) lazy var dryRun: DryRun = DryRun(
         self, directory: adapter, surveys: surveys, settings: replicatedSettings, editor: settingsEditor)
@@ -239,6 +241,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         evictTheLongDead()
         history.onTick(isServing: phase.isActive || phase == .leaving, isReady: phase == .ready)
         parameterOffer.onTick()
+        shardingMigration.onTick(isDue: phase == .ready && adapter.leads(RingHistory.slot) && !replicator.hasCrowdedGroups)
         replicatedUsers.onTick()
         repair.completeFinished()
         surveys.onTick()

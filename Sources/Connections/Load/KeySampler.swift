@@ -74,7 +74,7 @@ package final class KeySampler {
         case .query(.entries(let names)): for name in names { note(name) }
         case .procedure(let procedure):
             for command in procedure.commands { if let weight = draw() { add(command, in: procedure.database, weight: weight) } }
-        case .query, .relocation, .crossSlot, .mirror: break
+        case .query, .lock, .crossSlot, .mirror: break
         }
     }
 

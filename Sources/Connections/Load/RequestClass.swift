@@ -12,7 +12,7 @@ enum RequestClass: String, CaseIterable {
         switch operation {
         case .get, .query(.entries): self = .read
         case .write, .batch: self = .write
-        case .relocation, .crossSlot, .mirror: self = .write
+        case .lock, .crossSlot, .mirror: self = .write
         case .procedure(let procedure): self = procedure.isWrite ? .write : .read
         case .query: self = .other
         }

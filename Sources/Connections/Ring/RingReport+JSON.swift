@@ -81,7 +81,7 @@ extension RingSettings {
                 object.add(Parameter(key, parameters[key] ?? key.defaultValue))
             }
         }
-        if let sharding = layout.sharding { object.add("sharding", sharding) }
+        if let sharding = layout == .sharded ? "always" : layout.sharding { object.add("sharding", sharding) }
         if !leaderRules.zone.isEmpty { object.add("leader_zone", leaderRules.zone) }
         if !leaderRules.drained.isEmpty { object.add("drained", leaderRules.drained.map(\.text)) }
     }

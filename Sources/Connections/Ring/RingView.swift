@@ -78,7 +78,7 @@ package protocol RingView: AnyObject {
     func memoryRefusal(in database: Database) -> String?
     /// Records a FLUSHDB, FLUSHALL or SWAPDB in the log and in the ring's history.
     func noteFlush(_ command: String, at time: Timestamp, user: String, address: String)
-    /// Nil unless the ring's shards are wide.
+    /// Nil until this node knows the ring's shards.
     func readFeed(_ request: FeedRequest) -> FeedReply?
     /// Changes the ring's settings, and calls `take` with the result.
     func change(_ wish: SettingsChange, _ take: @escaping (AdministrationAnswer) -> Void)

@@ -65,10 +65,11 @@ package final class RepairOperation {
         }
         for node in local.linkedNodes { local.send(.repair(orders), to: node) }
         directory.repair(orders)
-        local.note(.warning("an operator has \(orders.count) slots repaired: \(survey.mode)"))
-        let rest = stuckSlots.count - orders.count
+        let repaired: Int = orders.reduce(0) { $0 + (directory.configuration(of: $1.item.slot)?.slots.count ?? 0) }
+        local.note(.warning("an operator has \(repaired) slots repaired: \(survey.mode)"))
+        let rest = stuckSlots.reduce(0) { $0 + $1.slotCount } - repaired
         let stays = rest == 0 ? "" : "; \(rest) slots stay as they are, REPAIR says why"
-        return .done("\(text)\n\(orders.count) slots begin anew from these copies\(stays); STATUS shows what still waits")
+        return .done("\(text)\n\(repaired) slots begin anew from these copies\(stays); STATUS shows what still waits")
     }
 
     /// All slots that are stuck, according to all reports.
@@ -91,7 +92,7 @@ package final class RepairOperation {
 
     private static func shortened(_ lines: [String]) -> String {
         let text = lines.prefix(shownMax).joined(separator: "\n")
-        return lines.count > shownMax ? text + "\nand \(lines.count - shownMax) slots more" : text
+        return lines.count > shownMax ? text + "\nand \(lines.count - shownMax)  shards more" : text
     }
 
     private func silence(of awaited: [NodeID]) -> String {
@@ -107,7 +108,7 @@ package final class RepairOperation {
                 "REPAIR -accept-loss begins these slots anew from the most advanced of these copies. What only lost "
                     + "members had is lost for ever, acknowledged writes included; they can never count again")
         }
-        let incomplete = lost.count { !$0.hasCompleteCopy }
+        let incomplete = lost.reduce(0) { $0 + ($1.hasCompleteCopy ? 0 : $1.slotCount) }
         if incomplete > 0 {
             lines.append(
                 "\(incomplete) of them have no complete copy left: REPAIR -accept-incomplete begins them anew from the "
@@ -128,8 +129,8 @@ package final class RepairOperation {
             let silent = survey.silent.map(\.text).joined(separator: ", ")
             return "no answer from \(silent), which may know more: start it again, or forget it"
         }
-        let digests = survey.reports[local.me]?.digests
-        let differing = survey.reports.keys.sorted().filter { survey.reports[$0]?.digests != digests }
+        let digest = survey.reports[local.me]?.digest
+        let differing = survey.reports.keys.sorted().filter { survey.reports[$0]?.digest != digest }
         guard differing.isEmpty else { return "slots are changing hands; try again in a second" }
         return nil
     }

@@ -10,6 +10,7 @@ struct StuckSlot {
     /// Sorted by node.
     let copies: [(node: Member, copy: SlotCopy)]
 
+    var slotCount: Int { configuration.slots.count }
     var kind: SlotCopy.Trouble { copies.contains { $0.copy.trouble == .differs } ? .differs : .majorityLost }
 
     /// True if some copy has every write up to the base of the current epoch.
@@ -52,14 +53,16 @@ struct StuckSlot {
 
     // MARK: Text
 
+    private var name: String { "slot \(item.slot)" + (slotCount > 1 ? " and \(slotCount - 1) more" : "") }
+
     var summary: String {
         let had = copies.filter { $0.copy.state != .nothing }.map { describe($0.node, $0.copy) }
         switch kind {
         case .majorityLost:
             let names = lost.map(\.node.text).joined(separator: ", ")
-            return "slot \(item.slot): lost \(names); \(had.isEmpty ? "no copy is left" : had.joined(separator: ", "))"
+            return "\(name): lost \(names); \(had.isEmpty ? "no copy is left" : had.joined(separator: ", "))"
         case .differs:
-            return "slot \(item.slot): its copies differ, its primary is \(configuration.primary.node); "
+            return "\(name): its copies differ, its primary is \(configuration.primary.node); "
                 + had.joined(separator: ", ")
         }
     }

@@ -93,8 +93,7 @@ final class Continuations: CoordinatorPart {
         guard case .wait(let wait) = next else { return }
         var since: Version = .zero
         if case .written(let version, _, _) = outcome, positions.isEmpty { since = version }
-        let maySpan: Bool = item.procedure.spansSlots || coordinator.service.layout.hasWideShards
-        let slots: [Slot] = maySpan ? Set(wait.lines.map { item.procedure.database.slot(of: $0.name) }).sorted() : [item.slot]
+        let slots: [Slot] = Set(wait.lines.map { item.procedure.database.slot(of: $0.name) }).sorted()
         for slot in slots { addWaiter(to: item, in: slot, since: positions[slot] ?? since) }
         item.isCancelled = abandoned[item.token] != nil
         guard wait.milliseconds > 0 else { return }

@@ -134,13 +134,14 @@ package final class Coordinator: LocalCoordinator {
                 let name: ClientRequest? = request.map { ClientRequest(id: $0.id, isRetry: isRetry) }
                 return crossSlot.begin(operation, in: slot, consistency, token: token, as: name)
             }
-            if service.layout.hasWideShards && service.layout.maySplit, case .procedure(var procedure) = operation {
+            if service.layout.maySplit, case .procedure(var procedure) = operation {
                 procedure.spansSlots = false
                 operation = .procedure(procedure)
             }
         }
-        if case .relocation(.whole(let relocation)) = operation { return crossSlot.relocate(relocation, token: token) }
-        if case .query(.openCut) = operation, crossSlot.openCut(in: slot, token: token) { return }
+        if case .query(.openCut) = operation, !replicator.has(.markShardsUnlocked) {
+            return crossSlot.openCut(in: slot, token: token)
+        }
         if case .get = operation, !hasWaiting(in: slot, before: token),
             let outcome = service.readPath.readLocally(key, in: slot, at: consistency)
         {
@@ -295,7 +296,7 @@ package final class Coordinator: LocalCoordinator {
             // Nothing was done there. Unless the request went elsewhere too, the next attempt counts as the first.
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }
-            replicator.epochs.adopt(configuration, of: replicator.replica(request.slot), from: node)
+            replicator.epochs.adopt(configuration, from: node)
             retry(number)
         case .again:
             guard request.target == node else { return }

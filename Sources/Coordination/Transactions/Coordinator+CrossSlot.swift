@@ -14,10 +14,10 @@ extension Coordinator {
     /// Whether an operation on several slots goes to the leader of its first one, like any other. If that cannot run it, it becomes a
     /// transaction across shards afterwards.
     ///
-    /// Where shards split and merge, a write that its client may send again always goes there first. So every attempt finds out which
+    /// A write that its client may send again always goes there first. So every attempt finds out which
     /// way the first one took.
     func goesToAnchor(_ operation: Operation, isNamed: Bool) -> Bool {
-        guard service.layout.hasWideShards, !operation.isStep else { return false }
+        guard !operation.isStep else { return false }
         return service.isOneShard || isNamed && operation.isWrite && !replicator.has(.retryPastTheAnchor)
     }
 
@@ -31,18 +31,4 @@ extension Coordinator {
         bundles.submit(bundle, token: token, mayShare: mayShare, onOutcome: complete)
     }
 
-    /// Calls `submit` if its writes to these slots will be appended in one batch and commit together, as they do at a lone node.
-    /// - Returns: whether it was called.
-    package func submitTogether(in slots: some Sequence<Slot>, _ submit: () -> Void) -> Bool {
-        runOwnWrites()
-        guard replicator.hasNoPeers, !replicator.isBeyondMemory, replicator.acceptsAllData, !service.memory.isAnyDatabaseFull,
-            !service.executor.isTurnLong(), requestsInFlight + Limits.batchWritesMax <= Limits.requestsInFlightMax,
-            slots.allSatisfy({ service.admission.appendsAlone(in: $0) && !hasWaiting(in: $0, before: 0) })
-        else { return false }
-        service.executor.withoutTurnLimit {
-            submit()
-            runOwnWrites()
-        }
-        return true
-    }
 }

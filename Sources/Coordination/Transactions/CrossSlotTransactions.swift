@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcServing
 
-/// Starts and tracks the cross-slot transactions, relocations and cuts that this node coordinates.
+/// Starts and tracks the cross-slot transactions and cuts that this node coordinates.
 package final class CrossSlotTransactions: CoordinatorPart {
     package struct Counts {
         package var completed: UInt64 = 0
@@ -21,8 +21,6 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private static let tickIntervalMax: Duration = .milliseconds(50)
     /// The most requests that share a driver. They all run in one turn.
     private static let groupMax: Int = 32
-    /// Other clients wait during each attempt, so a relocation that keeps losing its locks is given up.
-    private static let relocationAttemptsMax: Int = 3
 
     /// Asked when a procedure that was sent to one slot turns out to need others. If it says no, the client gets the refusal.
     package var mayEscalate: (Procedure) -> Bool = { _ in true }
@@ -35,14 +33,13 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private var behindLongWork: Set<RequestID> = []
     private var tickedAt: Instant = .zero
     private var drivers: [CrossSlotDriver] = []
-    private var relocations: [RelocationDriver] = []
     private var cuts: [CutOpening] = []
     /// The driver that last asked for each slot. New requests for the slot queue behind it.
     private var queues: [Slot: CrossSlotDriver] = [:]
     private var number: UInt64 = 0
 
     var isIdle: Bool {
-        drivers.isEmpty && relocations.isEmpty && cuts.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
+        drivers.isEmpty && cuts.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
     }
     /// When `onTurn` has work.
     var dueAt: Instant? { pollAt.orEarlier(pacer.dueAt) }
@@ -72,7 +69,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// Nil unless the request's commands can run at their leaders.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard let procedure = request.procedure, service.layout.hasWideShards && service.layout.maySplit, request.mayVote,
+        guard let procedure = request.procedure, service.layout.maySplit, request.mayVote,
             let bundle = service.executor.runner?.bundle(of: procedure)
         else { return nil }
         // A script whose keys share a slot is here because it has reached beyond that.
@@ -120,29 +117,10 @@ package final class CrossSlotTransactions: CoordinatorPart {
         return true
     }
 
-    /// - Returns: false if the ring has too many shards to stop them all, so that the request goes to its leader like any other.
-    func openCut(in slot: Slot, token: UInt64) -> Bool {
-        guard service.layout.hasWideShards && service.layout.maySplit, replicator.areAllShardsWide,
-            !replicator.has(.markShardsUnlocked)
-        else { return false }
+    func openCut(in slot: Slot, token: UInt64) {
         let cut: CutOpening = CutOpening(in: slot, token: token, at: coordinator)
         cuts.append(cut)
         cut.begin()
-        return true
-    }
-
-    /// If a node or disk stalls, the home may abort the relocation. An aborted attempt has no effect, so it is retried.
-    func relocate(_ relocation: Relocation, token: UInt64, attempt: Int = 1) {
-        let driver: RelocationDriver = RelocationDriver(relocation, at: coordinator) { [unowned self] in
-            var outcome: Outcome = $0
-            if outcome == .refused(.interrupted) {
-                if attempt < Self.relocationAttemptsMax { return relocate(relocation, token: token, attempt: attempt + 1) }
-                outcome = .busy("the \(relocation.commandName) met a SWAPDB of database 0, or this node was silent for too long")
-            }
-            coordinator.replies.complete(token, with: outcome, servedBy: replicator.me.node)
-        }
-        relocations.append(driver)
-        driver.begin()
     }
 
     func onTurn() {
@@ -153,8 +131,6 @@ package final class CrossSlotTransactions: CoordinatorPart {
     }
 
     func onTick() {
-        relocations.removeAll(where: \.isOver)
-        for driver in relocations { driver.onTick() }
         cuts.removeAll(where: \.isOver)
         for cut in cuts { cut.onTick() }
         coordinator.lockRecovery.onTick()

@@ -48,7 +48,7 @@ final class HeldLocks {
             coordinator.ask(.crossSlot(.renew(owner, isLong: isLong)), of: [], in: slot) { _ in }
         }
         if let home, let lock = slots[home], lock.mayBePrepared {
-            coordinator.ask(.relocation(.ask(lock.ticket, isDriver: true)), of: [], in: home) { _ in }
+            coordinator.ask(.lock(.ask(lock.ticket, isDriver: true)), of: [], in: home) { _ in }
         }
     }
 
@@ -57,32 +57,20 @@ final class HeldLocks {
         let steps: StepSender = StepSender(coordinator)
         for span in exchange(&spans, with: []) { steps.add(.crossSlot(.release(span.version)), to: span.slot) }
         for (slot, lock) in exchange(&slots, with: [:]).sorted(by: { $0.key > $1.key }) {
-            steps.add(lock.mayBePrepared ? .relocation(.abort(lock.ticket)) : .crossSlot(.release(lock.ticket)), to: slot)
+            steps.add(lock.mayBePrepared ? .lock(.abort(lock.ticket)) : .crossSlot(.release(lock.ticket)), to: slot)
         }
         steps.run {}
     }
 }
 
 extension Replicator {
-    /// True if every slot is in a wide shard, as far as this node knows.
-    package var areAllShardsWide: Bool { configurations.wideShards.reduce(0) { $0 + $1.slots.count } == settings.slotCount }
 
     /// Where to send the fetches that reach all slots with these indices: one for each shard.
     func cover(of indices: Range<Int>) -> [(slot: Slot, span: SlotFetch.Span?)] {
         if indices.count == 1, let only = Slot(indices.lowerBound) { return [(only, nil)] }
-        var cover: [(slot: Slot, span: SlotFetch.Span?)] = []
-        for (shard, slots) in configurations.wideShards
-        where slots.first(from: indices.lowerBound).map({ indices.contains($0.index) }) == true {
-            cover.append((shard.firstSlot, SlotFetch.Span(indices, in: replica(shard).epoch)))
-        }
-        guard !areAllShardsWide else { return cover }
-        // A simulated ring has only a few of the slots.
-        for slot in indices.lazy.compactMap({ Slot($0) })
-        where replicasBySlot[slot.index]?.isWide != true
-            && (settings.slotCount == Slot.count || replicasBySlot[slot.index]?.configuration != nil)
-        {
-            cover.append((slot, nil))
-        }
-        return cover
+        // A node that knows no shards yet waits for the first slot's leader, which refuses the unknown epoch.
+        guard knowsAllShards else { return Slot(indices.lowerBound).map { [($0, SlotFetch.Span(indices, in: 0))] } ?? [] }
+        return configuredReplicas.filter { $0.slots.first(from: indices.lowerBound).map { indices.contains($0.index) } == true }
+            .map { ($0.firstSlot, SlotFetch.Span(indices, in: $0.epoch)) }
     }
 }

@@ -28,7 +28,7 @@ final class LockRecovery: CoordinatorPart {
 
     func forgetFinished() {
         for home in exchange(&finished, with: []) {
-            coordinator.ask(.relocation(.forget(home.version)), of: [], in: home.slot) { _ in }
+            coordinator.ask(.lock(.forget(home.version)), of: [], in: home.slot) { _ in }
         }
     }
 
@@ -49,8 +49,8 @@ final class LockRecovery: CoordinatorPart {
 
     private func ask(_ home: SlotLock.ID, for locks: [SlotLock.ID]) {
         guard asked.insert(home).inserted else { return }
-        coordinator.ask(.relocation(.ask(home.version)), of: [], in: home.slot) { [unowned self] in
-            let standing: RelocationStep.Standing? = RelocationStep.Standing($0)
+        coordinator.ask(.lock(.ask(home.version)), of: [], in: home.slot) { [unowned self] in
+            let standing: LockStep.Standing? = LockStep.Standing($0)
             let isCommitted: Bool = standing == .decided && home.version.isTicket
             guard standing == .gone || isCommitted else {
                 asked.remove(home)
@@ -71,6 +71,14 @@ final class LockRecovery: CoordinatorPart {
 
     private func announce(_ home: SlotLock.ID, to others: [SlotLock.ID]) {
         guard announced.insert(home).inserted else { return }
-        StepSender(coordinator).announce(home, to: others, then: { [unowned self] _ in announced.remove(home) })
+        StepSender(coordinator).announce(home, to: others, then: { [unowned self] in announced.remove(home) })
+    }
+}
+
+extension LockStep.Standing {
+    /// Nil if the slot did not answer the question.
+    fileprivate init?(_ outcome: Outcome) {
+        guard case .answer(.count(let number)) = outcome else { return nil }
+        self.init(rawValue: number)
     }
 }

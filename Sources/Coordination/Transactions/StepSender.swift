@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Sends the steps of a relocation or a cross-slot transaction, and bounds the number and size of those in flight. The newest
+/// Sends the steps of a cross-slot transaction, and bounds the number and size of those in flight. The newest
 /// step goes first, so data that was read is staged before more is read.
 final class StepSender {
     private static let countMax = 512
@@ -17,10 +17,11 @@ final class StepSender {
         (self.coordinator, self.consistency) = (coordinator, consistency)
     }
 
-    /// - Parameter bytes: the approximate size of the step or of its answer.
-    func add(_ step: RelocationStep, to slot: Slot, bytes: Int = 0, _ onOutcome: @escaping (Outcome) -> Void = { _ in }) {
-        add(.relocation(step), to: slot, bytes: bytes, onOutcome)
+    func add(_ step: LockStep, to slot: Slot, _ onOutcome: @escaping (Outcome) -> Void = { _ in }) {
+        add(.lock(step), to: slot, onOutcome)
     }
+
+    /// - Parameter bytes: the approximate size of the step or of its answer.
 
     func add(_ step: Operation, to slot: Slot, bytes: Int = 0, _ onOutcome: @escaping (Outcome) -> Void = { _ in }) {
         waiting.append((step, slot, bytes, onOutcome))
@@ -49,26 +50,24 @@ final class StepSender {
     }
 
     /// Commits the other participants' locks. Once all have acknowledged, the home deletes its decision record.
-    /// - Parameter completion: receives the locks that are still being resolved.
     func announce(
         _ home: SlotLock.ID, to others: [SlotLock.ID], each onOutcome: @escaping (Slot, Outcome) -> Void = { _, _ in },
-        then completion: @escaping ([SlotLock.ID]) -> Void
+        then completion: @escaping () -> Void
     ) {
-        var (ending, isAcknowledgedByAll) = ([SlotLock.ID](), true)
+        var isAcknowledgedByAll: Bool = true
         for lock in others {
             add(.commit(lock.version), to: lock.slot) {
                 onOutcome(lock.slot, $0)
                 switch $0 {
-                case .written(_, _, .number(0)): break
                 // The lock is no longer open, and only this decision could have ended it.
-                case .written, .refused(.interrupted): ending.append(lock)
+                case .written, .refused(.interrupted): break
                 default: isAcknowledgedByAll = false
                 }
             }
         }
         run { [unowned self] in
-            if isAcknowledgedByAll, !others.isEmpty || !home.version.isTicket { coordinator.lockRecovery.forgetSoon(home) }
-            completion(ending)
+            if isAcknowledgedByAll, !others.isEmpty { coordinator.lockRecovery.forgetSoon(home) }
+            completion()
         }
     }
 }

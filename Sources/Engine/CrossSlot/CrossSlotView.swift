@@ -50,7 +50,7 @@ package final class CrossSlotView: SlotView {
 
     func begin(in slot: Slot, at now: Timestamp) {
         draft.begin(Self.draftVersion, in: slot, at: now, notesEvents: settings.notesEvents)
-        draft.widen(to: .all, spansRing: true)
+        draft.setSlots(.all, spansRing: true)
         (draft.scope, draft.changedBytesMax, draws) = (.allSlots, Limits.effectBytesMax, 0)
         (misses, readSlots, usedPages, readAhead, accessed) = (Misses(), [], [:], [], [])
         (hasOverrun, needsRoom) = (false, false)

@@ -93,7 +93,8 @@ struct EffectSplitter {
         var (pieces, bytes): ([SlotEffects], Int) = ([empty], 0)
         pieces[0].events = whole.events
         local.forEachChanged { entry in
-            let change: LogEntry.KeyedChange = local.change(of: entry)
+            let change: LogEntry.KeyedChange = LogEntry.KeyedChange(
+                key: Array(entry.name), change: local.change(of: entry).change)
             if bytes > 0, pieces[pieces.count - 1].changes.count >= changesMax || bytes + change.bytes > Limits.piecePayloadMax {
                 pieces.append(empty)
                 bytes = 0

@@ -69,7 +69,7 @@ extension Draft {
         guard events != nil else { return }
         // The new key replaces an expired one, which the expirer will never find.
         if kind == .new, exchange(&entry.cell.pointee.owesExpiredEvent, with: false) { note(.expired, of: entry) }
-        events?.append(NameEvent(kind: kind, name: Array(entry.name), slot: isWide ? entry.slot : nil))
+        events?.append(NameEvent(kind: kind, name: Array(entry.name), slot: entry.slot))
     }
 
     // MARK: Quiet changes
@@ -141,7 +141,7 @@ extension Draft {
     package func change(of entry: DraftEntry) -> LogEntry.KeyedChange {
         LogEntry.KeyedChange(
             key: Array(entry.name), change: entry.isThere ? .set(content(of: entry), expiry: entry.expiry) : .delete,
-            slot: isWide ? entry.slot : nil)
+            slot: entry.slot)
     }
 
     /// True if it changes more than one entry.

@@ -23,8 +23,6 @@ package final class Draft {
     private let read: (DraftEntry, Draft) -> Void
     /// The slot that routed the request.
     package private(set) var slot = Slot(key: [])
-    /// True in a wide shard, whose changes name their slots.
-    package private(set) var isWide: Bool = false
     /// True if the shard is the whole ring, and in a cross-slot transaction. Otherwise commands may use only `slot`.
     package private(set) var spansRing: Bool = false
     private var slots: SlotSet = SlotSet()
@@ -82,14 +80,14 @@ package final class Draft {
         end()
         (self.version, self.slot, self.now) = (version, slot, now)
         events = notesEvents ? [] : nil
-        (idVersion, isWide, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, false, .slot, false, false)
+        (idVersion, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
         (patchBytesMin, hasBases, plainStringBytesMax, hasRemovedOwn) = (.max, false, .max, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
 
-    /// Call this right after `begin` in a wide shard.
-    package func widen(to slots: SlotSet, spansRing: Bool) { (self.slots, isWide, self.spansRing) = (slots, true, spansRing) }
+    /// Names the slots of its shard. Call this right after `begin`.
+    package func setSlots(_ slots: SlotSet, spansRing: Bool) { (self.slots, self.spansRing) = (slots, spansRing) }
 
     /// Another request goes on in the same draft.
     /// - Parameter slot: its anchor, in the same shard.
@@ -101,17 +99,17 @@ package final class Draft {
     /// For a long command, while other writes of the shard have been appended.
     package func advance(to version: Version) { self.version = max(self.version, version) }
 
-    package var shard: ShardID { ShardID(startingAt: isWide ? slots.first(from: 0) ?? slot : slot) }
+    package var shard: ShardID { ShardID(startingAt: slots.first(from: 0) ?? slot) }
 
     @inline(__always)
     package func holds(_ other: Slot) -> Bool { other == slot || spansRing && slots.contains(other) }
 
     /// Where a request's name lies: a key of the sharded database 0 in the slot that it hashes to, and anything else in `slot`.
     @inline(__always)
-    package func slot(of name: UnsafeRawBufferPointer) -> Slot { spansRing ? slotInWideShard(of: name) : slot }
+    package func slot(of name: UnsafeRawBufferPointer) -> Slot { spansRing ? slotInRing(of: name) : slot }
 
     @inline(never)
-    private func slotInWideShard(of name: UnsafeRawBufferPointer) -> Slot {
+    private func slotInRing(of name: UnsafeRawBufferPointer) -> Slot {
         Database(of: name, in: slot) == .zero ? Slot(key: name) : slot
     }
 

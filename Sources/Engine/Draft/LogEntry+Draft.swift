@@ -28,7 +28,7 @@ extension Draft: ChangeViews {
     @inline(__always)
     func view(of entry: DraftEntry) -> ChangeView {
         var view: ChangeView = entry.view
-        if isWide { view.slot = entry.slot }
+        view.slot = entry.slot
         return view
     }
 

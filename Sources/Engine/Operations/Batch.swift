@@ -22,7 +22,7 @@ package struct Batch {
     package mutating func compute(_ operation: Operation, key: [UInt8]) -> Computation {
         let answer: WriteAnswer
         switch operation {
-        case .get, .query, .procedure, .relocation, .crossSlot, .mirror: answer = .written()
+        case .get, .query, .procedure, .lock, .crossSlot, .mirror: answer = .written()
         case .write(let write):
             answer = apply(write, to: key)
             if !draft.makesPages { return Computation(change: onlyChange, answer: answer) }

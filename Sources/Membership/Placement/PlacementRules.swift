@@ -10,7 +10,7 @@ package struct PlacementRules: Hashable, Sendable {
     package let leaders: LeaderRules
 
     package init(
-        replicas: Int, pins: [RingSettings.Pin] = [], layout: DatabaseLayout = .sharded, leaders: LeaderRules = LeaderRules()
+        replicas: Int, pins: [RingSettings.Pin] = [], layout: DatabaseLayout = .always, leaders: LeaderRules = LeaderRules()
     ) {
         self.layout = layout
         self.leaders = leaders

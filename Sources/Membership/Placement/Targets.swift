@@ -31,7 +31,7 @@ package struct Targets: Equatable, Sendable {
     private let table: [Int32]
     private let places: [Int]
     private let leaderships: [Int]
-    /// By slot, a number for each combination of leader and members. Empty unless the ring should have a shard for each.
+    /// By slot, a number for each combination of leader and members.  Empty if the ring should be one shard.
     private let groups: [UInt16]
 
     /// `replicas` is clamped to `1...Configuration.membersMax`.
@@ -76,7 +76,7 @@ package struct Targets: Equatable, Sendable {
             leaderships = records.indices.map { row[0] == $0 ? Slot.count : 0 }
             return
         }
-        groups = rules.layout.hasWideShards ? Self.groups(in: chosen, replicas: replicas) : []
+        groups = Self.groups(in: chosen, replicas: replicas)
         choice.drain(&chosen)
         var led: [Int] = Array(repeating: 0, count: records.count)
         for start in stride(from: 0, to: chosen.count, by: replicas) { led[Int(chosen[start])] += 1 }
@@ -96,7 +96,10 @@ package struct Targets: Equatable, Sendable {
     }
 
     /// True if shards should split and merge until they follow `group(of:)`.
-    package var shapesShards: Bool { rules.layout.hasWideShards && rules.layout.maySplit && !members.isEmpty }
+    package var shapesShards: Bool { rules.layout.maySplit && !members.isEmpty }
+
+    /// How many shards the ring should have.
+    package var groupCount: Int { Int(groups.max() ?? 0) + 1 }
 
     /// The same number for all slots that should share a shard.
     package func group(of slot: Slot) -> Int { groups.isEmpty ? 0 : Int(groups[slot.index]) }

@@ -17,7 +17,7 @@ package struct SlotFetch: Equatable, Sendable {
         case census(Database)
     }
 
-    /// Those slots of a wide shard whose indices lie in a range. They get a reservation of their own, which covers all their keys.
+    /// Those slots of a shard whose indices lie in a range. They get a reservation of their own, which covers all their keys.
     package struct Span: Equatable, Sendable {
         /// The shard has the slots that the coordinator expects only in this epoch.
         package let epoch: Epoch

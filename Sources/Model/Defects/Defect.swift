@@ -118,7 +118,6 @@ package enum Defect: String, CaseIterable, Sendable {
     case overlookPendingFlushes = "overlook-pending-flushes"
     case replaceFlushedKeysUncounted = "replace-flushed-keys-uncounted"
     case dropFlushMarkersEarly = "drop-flush-markers-early"
-    case swapFlushedKeys = "swap-flushed-keys"
 
     // Async databases
     case answerWholeSlotsEarly = "answer-whole-slots-early"
@@ -146,14 +145,12 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveSilently = "leave-silently"
     case hideDecisions = "hide-decisions"
 
-    // Relocations
+    // Stored locks
     case servePastLocks = "serve-past-locks"
     case unlockUnasked = "unlock-unasked"
     case forgetDecisions = "forget-decisions"
-    case decideWithoutTheLock = "decide-without-the-lock"
 
     // Cross-slot transactions
-    case servePastReservations = "serve-past-reservations"
     case skipReadValidation = "skip-read-validation"
     case validateUnconfirmed = "validate-unconfirmed"
     case prepareUnreserved = "prepare-unreserved"
@@ -218,7 +215,6 @@ package enum Defect: String, CaseIterable, Sendable {
     case resendTogetherAfterSplit = "resend-together-after-split"
     case uniteWithoutTheParts = "unite-without-the-parts"
     case thawEarly = "thaw-early"
-    case mergeWithoutTallies = "merge-without-tallies"
     // Long commands
     case servePastLongCommands = "serve-past-long-commands"
     case passOwnLongCommands = "pass-own-long-commands"
@@ -256,7 +252,6 @@ package enum Defect: String, CaseIterable, Sendable {
     // Checksums
     case computeFromCorruptEntries = "compute-from-corrupt-entries"
     case expireCorruptEntries = "expire-corrupt-entries"
-    case relocateCorruptEntries = "relocate-corrupt-entries"
     case abortCorruptLocks = "abort-corrupt-locks"
     case resumeLongCommandsAfterRepair = "resume-long-commands-after-repair"
     case supplyCorruptEntries = "supply-corrupt-entries"

@@ -45,9 +45,6 @@ package enum DatabaseLayout: String, CaseIterable, Sendable {
     /// False if the ring stays one shard.
     package var maySplit: Bool { self != .oneShard }
 
-    /// True if its slots share logs, and a new ring begins as one shard.
-    package var hasWideShards: Bool { self != .sharded }
-
     /// On the wire and on disk: do not change it.
     package var code: UInt8 {
         switch self {

@@ -16,7 +16,7 @@ extension Operation: WireFormat {
         case .procedure(let procedure):
             writer.write(UInt8(6))
             writer.write(procedure)
-        case .relocation(let step):
+        case .lock(let step):
             writer.write(UInt8(7))
             writer.write(step)
         case .crossSlot(let step): writer.write(kind: 8, step)
@@ -34,7 +34,7 @@ extension Operation: WireFormat {
         // Only 0.1.0 sent 4: do not reuse it.
         case 5: self = .query(try reader.read())
         case 6: self = .procedure(try reader.read())
-        case 7: self = .relocation(try reader.read())
+        case 7: self = .lock(try reader.read())
         case 8: self = .crossSlot(try reader.read())
         case 9: self = .mirror(try reader.read())
         default: throw .invalid("operation")
@@ -148,5 +148,12 @@ extension WriteResult: WireFormat {
         case 6: self = .reply(try reader.readBytes(max: Limits.replyBytesMax))
         default: throw .invalid("result")
         }
+    }
+}
+
+extension ByteWriter {
+    mutating func write(kind: UInt8, _ first: some WireFormat) {
+        write(kind)
+        write(first)
     }
 }

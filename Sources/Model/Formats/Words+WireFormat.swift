@@ -46,16 +46,17 @@ extension Configuration: WireFormat {
         writer.write(members)
         writer.write(base)
         writer.write(
-            (repair == nil ? 0 : Self.repairFollows) | (slots == nil ? 0 : Self.slotsFollow)
+            (repair == nil ? 0 : Self.repairFollows) | Self.slotsFollow
                 | (reshaping == nil ? 0 : Self.reshapingFollows))
         if let repair { writer.write(repair) }
-        if let slots {
-            writer.write(slots)
-            writer.write(shapeEpoch)
-        }
+        writer.write(slots)
+        writer.write(shapeEpoch)
         if let reshaping { writer.write(reshaping) }
     }
-    package init(from reader: inout ByteReader) throws(DecodeError) {
+    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, impliedSlots: nil) }
+
+    /// - Parameter impliedSlots: the slots of a configuration that names none, as those of data formats before 18 may.
+    package init(from reader: inout ByteReader, impliedSlots: SlotSet?) throws(DecodeError) {
         let epoch = try reader.readUInt32()
         guard epoch <= Version.epochMax else { throw .invalid("epoch") }
         let members: [Member] = try reader.readArray(elementBytesMin: 13)
@@ -68,8 +69,9 @@ extension Configuration: WireFormat {
         guard extras <= Self.repairFollows | Self.slotsFollow | Self.reshapingFollows else { throw .invalid("configuration") }
         let repair: Repair? = extras & Self.repairFollows == 0 ? nil : try reader.read()
         guard repair.map({ $0.after < epoch && base.epoch <= $0.after }) ?? true else { throw .invalid("repair") }
-        let slots: SlotSet? = extras & Self.slotsFollow == 0 ? nil : try reader.read() as SlotSet
-        let shapeEpoch: Epoch = slots == nil ? 0 : try reader.readUInt32()
+        let namesSlots: Bool = extras & Self.slotsFollow != 0
+        guard let slots = namesSlots ? try reader.read() as SlotSet : impliedSlots else { throw .invalid("slots") }
+        let shapeEpoch: Epoch = namesSlots ? try reader.readUInt32() : 0
         let reshaping: Reshaping? = extras & Self.reshapingFollows == 0 ? nil : try reader.read() as Reshaping
         if let reshaping, repair != nil || !reshaping.fits(slots, epoch: epoch, base: base) {
             throw .invalid("change of shape")

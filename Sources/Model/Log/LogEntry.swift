@@ -18,7 +18,7 @@ package struct LogEntry: Sendable {
     package struct KeyedChange: Equatable, Sendable {
         package let key: [UInt8]
         package let change: Change
-        /// Nil in a shard of one slot. In other shards every change names its slot, so entries there always have `several`.
+        /// Nil if the change is in the first slot of the shard that logs it, or in the slot of the lock that holds it.
         package let slot: Slot?
 
         package init(key: [UInt8], change: Change, slot: Slot? = nil) { (self.key, self.change, self.slot) = (key, change, slot) }
@@ -110,7 +110,7 @@ extension LogEntry: Equatable {
 extension LogEntry.Change {
     package static func set(value: [UInt8], expiry: Timestamp?) -> Self { .set(.plain(value), expiry: expiry) }
 
-    /// The same change as a shard of several slots logs it. What names no slot yet is in `slot`.
+    /// The same change as a shard logs it. What names no slot yet is in `slot`.
     /// - Parameter key: that of a single change.
     package func placed(under key: [UInt8], in slot: Slot) -> Self {
         switch self {

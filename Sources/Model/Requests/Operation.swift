@@ -7,7 +7,7 @@ package enum Operation: Equatable, Sendable {
     /// one version. At most `Limits.batchWritesMax`.
     case batch([KeyedWrite])
     indirect case procedure(Procedure)
-    indirect case relocation(RelocationStep)
+    indirect case lock(LockStep)
     indirect case crossSlot(CrossSlotStep)
     indirect case mirror(MirrorWrite)
 
@@ -16,7 +16,7 @@ package enum Operation: Equatable, Sendable {
         case .get, .query: false
         case .write, .batch, .mirror: true
         case .procedure(let procedure): procedure.isWrite
-        case .relocation(let step): step.isWrite
+        case .lock(let step): step.isWrite
         case .crossSlot(let step): step.isWrite
         }
     }
@@ -24,12 +24,11 @@ package enum Operation: Equatable, Sendable {
     /// Whether all its keys are of `slot`.
     package func isOf(_ slot: Slot) -> Bool {
         switch self {
-        case .get, .write, .mirror: true
+        case .get, .write, .lock, .mirror: true
         case .query(.entries(let keys)): keys.allSatisfy(slot.mayHold)
         case .query: true
         case .procedure(let procedure):
             procedure.isOf(slot)
-        case .relocation(let step): step.isOf(slot)
         case .crossSlot(let step): step.isOf(slot)
         case .batch(let items): items.allSatisfy { $0.isOf(slot) }
         }
@@ -42,7 +41,7 @@ extension Operation {
         func isHeld(_ name: [UInt8]) -> Bool { Space(of: name, in: anchor) == nil && slots.contains(Slot(key: name)) }
         func isHeld(_ item: KeyedWrite) -> Bool { item.isOf(anchor) || isHeld(item.key) }
         switch self {
-        case .get, .write, .query, .relocation, .crossSlot, .mirror: return isOf(anchor)
+        case .get, .write, .query, .lock, .crossSlot, .mirror: return isOf(anchor)
         case .procedure(let procedure):
             return procedure.database.slot ?? anchor == anchor && procedure.expectations.allSatisfy(isHeld)
         case .batch(let items): return items.allSatisfy(isHeld)
@@ -51,10 +50,10 @@ extension Operation {
 
     package var fetch: SlotFetch? { if case .crossSlot(.fetch(let fetch)) = self { fetch } else { nil } }
 
-    /// True for the steps of transactions across slots and of relocations.
+    /// True for the steps of transactions across slots.
     package var isStep: Bool {
         switch self {
-        case .relocation, .crossSlot: true
+        case .lock, .crossSlot: true
         case .get, .query, .write, .batch, .procedure, .mirror: false
         }
     }
@@ -89,9 +88,7 @@ extension Operation {
         case .batch(let items): return items.contains { OwnEntry.isName($0.key) }
         case .procedure(let procedure): return procedure.expectations.contains { OwnEntry.isName($0.key) }
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): return keys.contains { OwnEntry.isName($0) }
-        case .relocation(.whole(.move(let source, let target))), .relocation(.whole(.copy(let source, let target, _))):
-            return OwnEntry.isName(source.name) || OwnEntry.isName(target.name)
-        case .get, .write, .query, .relocation, .crossSlot, .mirror: return false
+        case .get, .write, .query, .lock, .crossSlot, .mirror: return false
         }
     }
 }

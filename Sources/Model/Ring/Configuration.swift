@@ -9,30 +9,45 @@ package struct Configuration: Hashable, Sendable {
     /// The position of the earlier epochs with which this one begins: all before it belongs to the slot
     /// for ever, all beyond it never happened.
     package let base: Version
-    private let extras: Extras
+    private let details: Details
 
-    /// Most configurations have none of these, and take no room for them.
-    private indirect enum Extras: Hashable {
-        case none
-        case some(Repair?, SlotSet?, Epoch, Reshaping?)
+    /// In one box, so that copying a configuration retains little.
+    private indirect enum Details: Hashable {
+        case all(Repair?, SlotSet, Epoch, Reshaping?)
     }
 
     /// How it came about without a majority of the members before; nil: as always.
-    package var repair: Repair? { if case .some(let repair, _, _, _) = extras { repair } else { nil } }
-    /// The shard's slots. Nil if it was founded with one slot, which the `ShardID` names.
-    package var slots: SlotSet? { if case .some(_, let slots, _, _) = extras { slots } else { nil } }
+    package var repair: Repair? {
+        switch details {
+        case .all(let repair, _, _, _): repair
+        }
+    }
+    /// The shard's slots. Not empty.
+    package var slots: SlotSet {
+        switch details {
+        case .all(_, let slots, _, _): slots
+        }
+    }
     /// The epoch of the split or merge that gave the shard its slots; 0 if it was founded with them.
-    package var shapeEpoch: Epoch { if case .some(_, _, let epoch, _) = extras { epoch } else { 0 } }
-    package var reshaping: Reshaping? { if case .some(_, _, _, let reshaping) = extras { reshaping } else { nil } }
+    package var shapeEpoch: Epoch {
+        switch details {
+        case .all(_, _, let epoch, _): epoch
+        }
+    }
+    package var reshaping: Reshaping? {
+        switch details {
+        case .all(_, _, _, let reshaping): reshaping
+        }
+    }
 
     package init(
-        epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil, slots: SlotSet? = nil, shapeEpoch: Epoch = 0,
+        epoch: Epoch, members: [Member], base: Version, repair: Repair? = nil, slots: SlotSet, shapeEpoch: Epoch = 0,
         reshaping: Reshaping? = nil
     ) {
         self.epoch = epoch
         self.members = members
         self.base = base
-        extras = repair == nil && slots == nil && reshaping == nil ? .none : .some(repair, slots, shapeEpoch, reshaping)
+        details = .all(repair, slots, shapeEpoch, reshaping)
     }
 
     /// A later configuration of the same shard.

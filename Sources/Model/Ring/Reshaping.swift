@@ -42,8 +42,7 @@ extension Configuration {
     /// True if no split or merge lies between the two.
     package func hasShape(of other: Configuration) -> Bool { shapeEpoch == other.shapeEpoch && slots == other.slots }
 
-    /// Nil for a shard of one slot, whose configuration does not name it.
-    package var shard: ShardID? { slots?.first(from: 0).map(ShardID.init(startingAt:)) }
+    package var shard: ShardID { ShardID(startingAt: slots.first(from: 0) ?? Slot(key: [])) }
 }
 
 // The forms below are on disk and on the wire: do not change them.
@@ -73,9 +72,8 @@ extension Reshaping: WireFormat {
     }
 
     /// Whether a shard with these slots can begin that epoch in this way.
-    func fits(_ slots: SlotSet?, epoch: Epoch, base: Version) -> Bool {
-        guard let slots else { if case .retired = self { return true } else { return false } }
-        return switch self {
+    func fits(_ slots: SlotSet, epoch: Epoch, base: Version) -> Bool {
+        switch self {
         case .split(let parts):
             parts.count > 1 && parts.reduce(0) { $0 + $1.count } == slots.count
                 && parts.reduce(into: SlotSet()) { $0.formUnion($1) } == slots

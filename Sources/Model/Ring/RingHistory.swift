@@ -122,8 +122,8 @@ package struct RingHistory: Equatable, Sendable {
             isFounding
             ? "\(choices)\(choices.isEmpty ? "" : "and ")each key has \(later.replicas) \(later.replicas == 1 ? "copy" : "copies")"
             : "the history was set back; its settings are those of change \(later.number)"
-        // A new ring's history begins with change 1. Release 0.2.0 began that of `-db0 single` with 2.
-        let first: UInt64 = isFounding && later.layout.hasWideShards ? number : number + 1
+        // A new ring's history begins with change 1.
+        let first: UInt64 = isFounding ? number : number + 1
         items = [Item(number: first, time: time, change: .replicas(later.replicas), words: words)]
     }
 

@@ -9,11 +9,10 @@ package enum Shortage: UInt8, Sendable, CaseIterable {
     /// Whether a node that has it takes no such write. One that deletes it always takes.
     package func forbids(_ operation: Operation) -> Bool {
         switch operation {
-        case .relocation(.stage): true
         case .crossSlot(.bundle(.prepare(let part, _, _))):
             part.holdings.isEmpty || part.holdings.contains(where: \.effects.needsRoom)
         case .crossSlot(.prepare(_, _, let effects)), .crossSlot(.decide(_, let effects, _, _)): effects.needsRoom
-        case .get, .query, .relocation, .crossSlot: false
+        case .get, .query, .lock, .crossSlot: false
         case .procedure(let procedure): procedure.need == .room
         case .write(let write): forbids(write)
         case .mirror(let write): write.changes.contains { $0.action != .delete }

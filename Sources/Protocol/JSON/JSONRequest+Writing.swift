@@ -49,7 +49,7 @@ extension JSONRequest {
         case .command: JSONText.append("COMMAND", to: &output)
         case .operation(.get): JSONText.append("GET", to: &output)
         case .operation(.batch): JSONText.append("BATCH", to: &output)
-        case .operation(.query), .operation(.procedure), .operation(.relocation),
+        case .operation(.query), .operation(.procedure), .operation(.lock),
             .operation(.crossSlot), .operation(.mirror):
             break
         case .operation(.write(let write)): JSONText.append(write.jsonType, to: &output)
@@ -119,7 +119,7 @@ extension JSONRequest {
         guard case .operation(let operation) = kind else { return }
         switch operation {
         case .batch(let items): return try check(items)
-        case .query, .procedure, .relocation, .crossSlot, .mirror: throw JSONFault("this operation has no form in JSON")
+        case .query, .procedure, .lock, .crossSlot, .mirror: throw JSONFault("this operation has no form in JSON")
         case .get, .write: break
         }
         try JSONRequestDraft.checkKey(key)

@@ -109,7 +109,7 @@ package final class OpenReads {
         case .procedure(let procedure):
             return procedure.expectations.allSatisfy { testName($0.key) }
                 && procedure.commands.allSatisfy { Self.allHashes(of: $0, satisfy: test) }
-        case .query, .relocation, .crossSlot, .mirror: return false
+        case .query, .lock, .crossSlot, .mirror: return false
         }
     }
 

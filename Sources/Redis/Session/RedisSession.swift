@@ -27,7 +27,6 @@ package struct RedisSession: ~Copyable {
         indirect case procedure(ProcedureCall)
         /// EVAL or its kin; nil: it names no key, or keys of several slots.
         case script(CommandInfo, Slot?)
-        indirect case relocation(Relocation)
         case watch([[UInt8]])
         /// - Parameter patience: nil: without end.
         case wait(replicas: Int64, patience: Duration?)
@@ -218,7 +217,7 @@ package struct RedisSession: ~Copyable {
             guard !isOfCluster else {
                 throw RedisFault("ERR \(info.name.uppercased()) to another database is not allowed in cluster mode")
             }
-            return .relocation(relocation.resolved(in: layout))
+            return .crossSlot(info, relocation.resolved(in: layout).anchor)
         }
         if let split = try SplitCommand(command, info, in: database) { return .split(split) }
         // If the keys cannot be told, any primary says what is wrong.

@@ -79,7 +79,7 @@ package enum Demand: Equatable, Sendable {
         case .write(let write): all(of: write, on: key)
         case .batch(let items): items.flatMap { all(of: $0.write, on: $0.key) }
         // Neither protocol has a form for these.
-        case .query, .procedure, .relocation, .crossSlot, .mirror: [.backup, .restoration]
+        case .query, .procedure, .lock, .crossSlot, .mirror: [.backup, .restoration]
         }
     }
 

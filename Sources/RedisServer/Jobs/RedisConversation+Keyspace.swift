@@ -73,15 +73,4 @@ extension RedisConversation {
         }
     }
 
-    /// SWAPDB while the ring has nodes of 0.2.0, which list no database but 0 for a transaction.
-    func swapAmongOlderNodes(_ relocation: Relocation) {
-        let slots: [Slot] = relocation.slots
-        for slot in slots { seen?.seeUnknown(in: slot) }
-        ask(.relocation(.whole(relocation)), slot: slots[0], at: .quorum) { [unowned self] outcome in
-            guard case .written(let version, _, _) = outcome else { return fail(RedisFault(outcome)) }
-            // WAIT needs only the decision, since the other writes follow from it.
-            lastWrite = (slots[0], version)
-            finish { $0.ok() }
-        }
-    }
 }

@@ -18,8 +18,7 @@ extension RedisNode {
 
     package func onSettings(_ parameters: Parameters, in layout: DatabaseLayout, asyncDatabases: AsyncDatabases) {
         onParameters(parameters)
-        // Without wide shards there are no bundles, and each command would wait for the one before it.
-        pipelineOrder = layout.hasWideShards && !redirects ? parameters.pipelineOrder : .perKey
+        pipelineOrder = redirects ? .perKey : parameters.pipelineOrder
         earlyWrites.databases = asyncDatabases
     }
 

@@ -39,8 +39,6 @@ package final class RedisNode {
     package var hasPeers: () -> Bool = { true }
     /// Whether consecutive writes share a log entry by themselves (`SharedWrites`), as far as this node can tell.
     package var sharesEntries: () -> Bool = { false }
-    /// See `Coordinator.submitTogether`.
-    package var submitTogether: (SplitCommand, _ submit: () -> Void) -> Bool = { _, _ in false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.
     var pause: Pause.Scope? { didSet { updateTakesPlain() } }
     var pauseEnd = ContinuousClock.now

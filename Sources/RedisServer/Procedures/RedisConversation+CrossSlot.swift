@@ -15,7 +15,6 @@ extension RedisConversation {
     /// An MSET or DEL goes whole, so that it is atomic, and with a strict order so does an MGET. A command goes in parts if the ring
     /// cannot take it whole, or if it would hold its keys for longer than clients wait.
     func sendAtomically(_ split: SplitCommand) {
-        if split.info.isWrite, sendPartsTogether(split) { return }
         let slot: Slot = split.parts[0].slot
         if !split.info.isWrite && !isStrict || split.keyCount > Limits.atomicKeysMax {
             send(split, in: nil)
@@ -28,26 +27,10 @@ extension RedisConversation {
         }
     }
 
-    /// A lone node appends all parts of a small command in one batch, so they commit together.
-    /// - Returns: false if nothing was sent.
-    private func sendPartsTogether(_ split: SplitCommand) -> Bool {
-        split.keyCount <= Limits.batchWritesMax && split.command.size < Limits.largeValueBytes
-            && redis.submitTogether(split) { send(split, in: nil) }
-    }
-
     func send(_ command: RESPCommand, _ info: CommandInfo, acrossSlotsFrom slot: Slot) {
         let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
         series.procedure.spansSlots = true
         schedule(series)
-    }
-
-    /// MOVE, COPY to another database, or SWAPDB.
-    func send(_ command: RESPCommand, as relocation: Relocation) {
-        // WAIT goes by the slot that a command is sent to, so that must be one that changes.
-        guard let slot = relocation.places.last?.slot ?? relocation.slots.first,
-            let info = CommandTable.find(command)
-        else { return schedule(ClosureJob { $0.swapAmongOlderNodes(relocation) }) }
-        send(command, info, acrossSlotsFrom: slot)
     }
 
     func runAlone(_ send: @escaping (RedisConversation) -> Void) {

@@ -31,12 +31,10 @@ extension Copier {
         guard let (entries, range) = replicator.ownPiece(of: replica, KeyRange(after: after, through: through)) else { return }
         let isAtEnd: Bool = entries.isEmpty && through == nil
         let tallies: [Tally] = replica.tallies(of: entries)
-        // A tally hashes names, which are paths only in a shard of one slot.
-        let digest: UInt64 = replica.isWide ? entries.digest : tallies.first?.digest ?? 0
         // The stream may still write to a held table.
         replica.pull?.isEmptyAhead = isAtEnd && !replica.isHeld
         replica.pull?.compared = replica.isHeld ? nil : (range, tallies)
-        fetch(isAtEnd ? .copy(after: after) : .compare(range, digest: digest), of: replica, from: source)
+        fetch(isAtEnd ? .copy(after: after) : .compare(range, digest: entries.digest), of: replica, from: source)
     }
 
     /// The source's digest of the chunk differs.

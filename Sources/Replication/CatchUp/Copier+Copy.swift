@@ -129,7 +129,6 @@ extension Copier {
 
     /// Appends entries whose keys come after all keys of the table.
     private func fill(_ replica: Replica, with run: EntryRun) {
-        guard replica.isWide else { return fill(replica.firstSlot, of: replica, with: run) }
         var parts: [(slot: Slot, run: EntryRun)] = []
         for item in run.entries {
             guard let (slot, name) = replica.record(at: item.key) else { continue }
@@ -170,7 +169,7 @@ extension Copier {
         replica.log = ShardLog(at: start)
         // The tallies of a partial copy do not cover all of its records.
         let isCounted: Bool = replica.holding == .whole && !replica.isCorrupt || has(.skipSlotsOfPartialCopies)
-        replica.pull?.former = replica.isWide && isCounted ? FormerTallies(of: replica) : nil
+        replica.pull?.former = isCounted ? FormerTallies(of: replica) : nil
         replicator.fullMember.onCopyBegins(of: replica)
         replica.resetTallies()
         integrity.forgetScrub(of: replica)

@@ -2,7 +2,7 @@ import TorcModel
 import TorcStore
 import TorcWire
 
-/// Lets the comparison of a wide shard skip the slots that have not changed, so that neither side reads them.
+/// Lets the comparison of a shard skip the slots that have not changed, so that neither side reads them.
 ///
 /// At the start of a slot this node sends the digests of the next slots. The source says how many of them are equal, and how many after
 /// those are best compared in chunks. Skipping equal slots is the same as taking them as a chunk.

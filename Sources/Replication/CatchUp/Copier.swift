@@ -60,7 +60,7 @@ package final class Copier: ReplicationPart {
 
     /// The leader invites this node to become a learner.
     func onLearn(_ invitation: ShardConfiguration, from node: NodeID) {
-        epochs.adopt(invitation.configuration, of: replica(invitation.shard), from: node)
+        epochs.adopt(invitation.configuration, from: node)
         let replica: Replica = replica(invitation.shard)
         guard replica.epoch >= invitation.configuration.epoch else { return reshaper.postpone(invitation, from: node) }
         guard replica.epoch == invitation.configuration.epoch else {

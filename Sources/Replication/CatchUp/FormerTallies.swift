@@ -1,7 +1,7 @@
 import TorcModel
 import TorcStore
 
-/// The tallies that a whole copy of a wide shard had when its comparison began. A slot whose digest is still the source's need not be read.
+/// The tallies that a whole copy of a shard had when its comparison began. A slot whose digest is still the source's need not be read.
 ///
 /// Invariant: only slots after the comparison's cursor are looked up. Nothing has written to those, so their tallies still hold.
 struct FormerTallies {

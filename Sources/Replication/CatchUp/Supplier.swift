@@ -155,7 +155,6 @@ package final class Supplier: ReplicationPart {
     }
 
     private func run(of replica: Replica, after: [UInt8]?) throws(StoreError) -> (entries: EntryRun, isLast: Bool) {
-        guard replica.isWide else { return try store.run(of: replica.firstSlot, after: after, bytesMax: settings.chunkBytesMax) }
         let chunk: StoreChunk = try replicator.chunk(of: replica, in: KeyRange(after: after, through: nil))
         return (EntryRun(chunk.entries.lazy.map { KeyedEntry(key: $0.key, entry: $0.entry) }), chunk.isLast)
     }

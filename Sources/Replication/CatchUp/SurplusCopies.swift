@@ -68,7 +68,7 @@ package final class SurplusCopies: ReplicationPart {
         let replica = replica(item.shard)
         guard replica.epoch == item.epoch, replica.configuration?.primary == member, isSurplus(replica)
         else { return }
-        sync.counters.copiesDropped += 1
+        sync.counters.copiesDropped += UInt64(replica.slotCount)
         sync.counters.keysDropped += replica.keys
         sync.counters.bytesDropped += replica.bytes
         sync.provenDrops.insert(replica.shard)

@@ -5,23 +5,21 @@ import TorcModel
 /// Invariants: a shard is led by the leader of the latest configuration that is known; shards with the same members share the
 /// list.
 package struct ConfigurationIndex {
-    static let groupSize: Int = 256
+    private static let firstShards: [ShardID] = Slot.all.map(ShardID.init(startingAt:))
 
     private var lists = MemberLists()
     /// The shards whose configuration is known. Soon after a start, that is all of them.
     package private(set) var shards = ShardSet()
     /// The slots of those shards.
     package private(set) var slots: SlotSet = SlotSet()
-    /// The slots of each wide shard.
-    package private(set) var wideShards: [(shard: ShardID, slots: SlotSet)] = []
-    /// By slot; empty while every shard has one slot.
-    private var shardsBySlot: [ShardID] = []
+    /// By slot. One whose shard is unknown stands for itself.
+    private var shardsBySlot: [ShardID] = firstShards
     package private(set) var led = LeaderIndex()
     /// By shard. A walk over these touches far less memory than one over the replicas.
     private var epochs: [Epoch] = [Epoch](repeating: 0, count: ShardID.count)
     package private(set) var highestEpoch: Epoch = 0
-    /// Nil if an epoch has changed since they were computed.
-    private var knownDigests: [UInt64]?
+    /// Nil if an epoch has changed since it was computed.
+    private var knownDigest: UInt64?
     /// The last result of `slots(ledBy:)`, until a configuration changes. Every tick needs it.
     private var knownLedSlots: (leader: Member, slots: SlotSet)?
     /// The number of slots that have each list of members.
@@ -35,26 +33,24 @@ package struct ConfigurationIndex {
         if former != nil, let members = replica.configuration?.members, let count = slotCounts[members] {
             slotCounts[members] = count > replica.slotCount ? count - replica.slotCount : nil
         }
-        slotCounts[configuration.members, default: 0] += configuration.slots?.count ?? 1
+        slotCounts[configuration.members, default: 0] += configuration.slots.count
         if former == nil { add(configuration.slots, of: replica.shard) }
         shards.insert(replica.shard)
         epochs[replica.shard.index] = configuration.epoch
         highestEpoch = max(highestEpoch, configuration.epoch)
-        (knownDigests, knownLedSlots) = (nil, nil)
+        (knownDigest, knownLedSlots) = (nil, nil)
         replica.configuration = lists.shared(configuration)
     }
 
-    private mutating func add(_ several: SlotSet?, of shard: ShardID) {
-        guard let several else { return slots.insert(shard.firstSlot) }
-        slots.formUnion(several)
-        wideShards.append((shard, several))
-        if shardsBySlot.isEmpty { shardsBySlot = Slot.all.map(ShardID.init(startingAt:)) }
-        for slot in several { shardsBySlot[slot.index] = shard }
+    private mutating func add(_ new: SlotSet, of shard: ShardID) {
+        for slot in new {
+            slots.insert(slot)
+            shardsBySlot[slot.index] = shard
+        }
     }
 
     /// Forgets shards whose slots are about to belong to others.
     mutating func remove(_ replicas: [Replica]) {
-        var gone: SlotSet = SlotSet()
         for replica in replicas {
             guard shards.contains(replica.shard), let configuration = replica.configuration else { continue }
             led.remove(replica.shard, from: configuration.primary)
@@ -62,18 +58,16 @@ package struct ConfigurationIndex {
             slotCounts[configuration.members] = count > 0 ? count : nil
             shards.remove(replica.shard)
             changed.remove(replica.shard)
-            gone.formUnion(replica.slots)
+            replica.forEachSlot { slots.remove($0) }
         }
-        wideShards.removeAll { gone.contains($0.shard.firstSlot) }
-        slots = slots.intersection(gone.complement)
-        (knownDigests, knownLedSlots) = (nil, nil)
+        (knownDigest, knownLedSlots) = (nil, nil)
     }
 
     @inline(__always)
-    func shard(of slot: Slot) -> ShardID { shardsBySlot.isEmpty ? ShardID(startingAt: slot) : shardsBySlot[slot.index] }
+    func shard(of slot: Slot) -> ShardID { shardsBySlot[slot.index] }
 
     package func slots(of shards: ShardSet) -> SlotSet {
-        wideShards.reduce(into: shards.firstSlots) { if shards.contains($1.shard) { $0.formUnion($1.slots) } }
+        self.shards.isSubset(of: shards) ? slots : SlotSet(slots.lazy.filter { shards.contains(shard(of: $0)) })
     }
 
     mutating func slots(ledBy leader: Member) -> SlotSet {
@@ -83,18 +77,15 @@ package struct ConfigurationIndex {
         return found
     }
 
-    /// A digest of the epochs of each group of `groupSize` shards. It is on the wire: do not change it.
-    mutating func digests() -> [UInt64] {
-        if let knownDigests { return knownDigests }
-        var digests: [UInt64] = [UInt64](repeating: 0, count: ShardID.count / Self.groupSize)
-        for shard in shards {
-            let group: Int = shard.index / Self.groupSize
-            // FNV-1a over shards and epochs. Barring collisions, equal digests mean equal epochs.
+    /// FNV-1a over the shards and their epochs. Barring collisions, nodes with equal digests know the same configurations.
+    mutating func digest() -> UInt64 {
+        if let knownDigest { return knownDigest }
+        let digest: UInt64 = shards.reduce(0) { digest, shard in
             let word: UInt64 = UInt64(shard.index) << 32 | UInt64(epochs[shard.index])
-            digests[group] = (digests[group] ^ word) &* 0x100_0000_01B3 &+ 1
+            return (digest ^ word) &* 0x100_0000_01B3 &+ 1
         }
-        knownDigests = digests
-        return digests
+        knownDigest = digest
+        return digest
     }
 
     mutating func shared(_ members: [Member]) -> [Member] { lists.shared(members) }

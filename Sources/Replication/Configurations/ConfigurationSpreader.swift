@@ -6,21 +6,18 @@ import TorcWire
 
 /// Broadcasts decided configurations at the end of the turn, before any message that depends on them.
 ///
-/// Digests over the epochs of 256 shards each reveal what a node has missed. It then gets a few such groups in each turn.
+/// A digest over all epochs reveals that a node has missed something. It then gets all configurations.
 package final class ConfigurationSpreader: ReplicationPart {
     private var news: [ShardConfiguration] = []
     /// The shards that this node began to lead in this turn, by another node's decision.
     private var newlyLed: ShardSet = ShardSet()
     private var undeclared: ShardSet = ShardSet()
-    /// The peers that lack configurations (`PeerConnection.differingGroups`).
-    private var lagging: [PeerConnection] = []
     private var nextDigestAt: Instant
     private var isTableDue: Bool = false
 
     init(now: Instant) { nextDigestAt = now }
 
     var isDue: Bool { isTableDue || !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
-    var isAnyLagging: Bool { !lagging.isEmpty }
 
     /// Reports this member's state to the shard's leader, at the end of the turn.
     func declare(_ shard: ShardID) { undeclared.insert(shard) }
@@ -31,7 +28,7 @@ package final class ConfigurationSpreader: ReplicationPart {
     func onTick() {
         guard now >= nextDigestAt else { return }
         nextDigestAt = now + settings.digestInterval
-        if let peer = replicator.randomConnectedPeer() { sendDigests(to: peer) }
+        if let peer = replicator.randomConnectedPeer() { sendDigest(to: peer) }
     }
 
     func sendDue() {
@@ -42,19 +39,11 @@ package final class ConfigurationSpreader: ReplicationPart {
         for shard in undeclared.take() { replicator.declare(replica(shard)) }
     }
 
-    func sendDigests(to node: NodeID) {
-        send(.configurationDigests(replicator.configurationDigests()), to: node)
-    }
+    func sendDigest(to node: NodeID) { send(.configurationDigest(replicator.configurationDigest()), to: node) }
 
-    func onDigests(_ digests: [UInt64], from node: NodeID) {
-        guard let peer = replicator.peers[node] else { return }
-        guard !peer.skipsNextDigests else { return peer.skipsNextDigests = false }
-        let own = replicator.configurationDigests()
-        guard digests.count == own.count else { return }
-        guard replicator.configurations.wideShards.isEmpty else { return own == digests ? () : send(table, to: node) }
-        let isListed: Bool = !peer.differingGroups.isEmpty
-        peer.differingGroups = own.indices.filter { own[$0] != digests[$0] }
-        if !isListed, !peer.differingGroups.isEmpty { lagging.append(peer) }
+    func onDigest(_ digest: UInt64, from node: NodeID) {
+        guard let peer = replicator.peers[node], !exchange(&peer.skipsNextDigest, with: false) else { return }
+        if digest != replicator.configurationDigest(), !replicator.configurations.shards.isEmpty { send(table, to: node) }
     }
 
     /// All configurations. A node follows splits and merges only by such a message (`Reshaper`).
@@ -71,32 +60,10 @@ package final class ConfigurationSpreader: ReplicationPart {
         for node in replicator.connectedPeers + replicator.peers.gateways { send(message, to: node) }
     }
 
-    /// Once a turn. A joining node lacks all groups, and sending 16,384 configurations at once would stall the clients.
-    func sendMissedGroups() {
-        var sent: Int = 0
-        while let peer = lagging.first, sent < settings.groupsSentPerTurnMax {
-            let group: Int? = peer.differingGroups.popLast()
-            if peer.differingGroups.isEmpty { lagging.removeFirst() }
-            guard let group, let node = peer.member?.node else { continue }
-            sendGroup(group, to: node)
-            sent += 1
-        }
-    }
-
-    private func sendGroup(_ group: Int, to node: NodeID) {
-        let shards = (group * ConfigurationIndex.groupSize)..<((group + 1) * ConfigurationIndex.groupSize)
-        let known: [ShardConfiguration] =
-            shards.compactMap(ShardID.init).filter(replicator.isConfigured).compactMap { replica($0).shardConfiguration }
-        // If ours are older, the reply brings the newer ones. We learn of shards that only the peer knows when it gets our
-        // digests.
-        if !known.isEmpty { send(.configurations(known), to: node) }
-    }
-
     func onConfigurations(_ list: [ShardConfiguration], from node: NodeID) {
-        let hasWideShard: Bool = list.contains { $0.configuration.slots != nil }
-        if hasWideShard { reshaper.adopt(table: list, from: node) }
+        reshaper.adopt(table: list, from: node)
         // Only a table can be this long, and a table is no introduction.
-        let mayIntroduce: Bool = !hasWideShard || list.count <= Self.newsMax
+        let mayIntroduce: Bool = list.count <= Self.newsMax
         var later: [ShardConfiguration] = []
         var answered: ShardSet = ShardSet()
         for item in list {
@@ -105,7 +72,7 @@ package final class ConfigurationSpreader: ReplicationPart {
                 if !answered.contains(known.shard), let own = known.shardConfiguration { later.append(own) }
                 answered.insert(known.shard)
             } else if known.epoch < item.configuration.epoch {
-                epochs.adopt(item.configuration, of: known, from: node)
+                epochs.adopt(item.configuration, from: node)
             } else if mayIntroduce, item.configuration.primary.node == node, known.isComplete {
                 replicator.declare(known)
             }

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Interns member lists. A ring has few distinct lists, but 16,384 shards.
+/// Interns member lists.  A ring has fewer distinct lists than shards.
 struct MemberLists {
     /// Enough for any settled ring except a very large one, in which some lists are then stored twice.
     private static let countMax = 1_024

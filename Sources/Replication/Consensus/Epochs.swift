@@ -12,14 +12,11 @@ package final class Epochs: ReplicationPart {
 
     /// `configuration` was decided. Decisions arrive in any order and any number of times.
     /// - Parameter node: where the news came from. It is asked for all its configurations if the shard has split or merged.
-    package func adopt(_ configuration: Configuration, of replica: Replica, from node: NodeID? = nil) {
-        // A redirect names a slot, which need not be the first of its shard.
-        let replica: Replica = configuration.shard.map(self.replica) ?? replica
+    package func adopt(_ configuration: Configuration, from node: NodeID? = nil) {
+        let replica: Replica = replica(configuration.shard)
         guard configuration.epoch > replica.epoch else { return }
-        if replica.configuration.map(configuration.hasShape) ?? (configuration.slots == nil && !replica.isWide) {
-            return enter(configuration, replica)
-        }
-        if configuration.slots?.count == settings.slotCount {
+        if replica.configuration.map(configuration.hasShape) == true { return enter(configuration, replica) }
+        if configuration.slots.count == settings.slotCount {
             return reshaper.adopt(table: [ShardConfiguration(shard: replica.shard, configuration: configuration)], from: node)
         }
         reshaper.askForTable(node)

@@ -129,7 +129,7 @@ package final class Paxos: ReplicationPart {
         guard let value = proposal.decided else { return }
         let former = replica.leadership?.flows.filter { $0.accepted == proposal.ballot && !$0.isAhead }.map(\.member) ?? []
         guard !value.changesShape else { return reshaper.onDecided(value) }
-        epochs.adopt(value, of: replica)
+        epochs.adopt(value)
         spreader.spread(value, of: replica.shard)
         spreader.forgetIntroduction(replica.shard)
         epochs.countAcceptors(former, of: replica)

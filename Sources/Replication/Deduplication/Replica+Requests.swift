@@ -32,14 +32,13 @@ extension Replica {
     package var requestsForgotten: Version { requests?.forgotten ?? .zero }
 
     /// Resets the table. All requests up to `version` count as forgotten.
-    /// - Parameter unmarked: see `RequestTable`.
-    func forgetRequests(through version: Version, unmarked: UnmarkedRequests?) {
+    func forgetRequests(through version: Version, unmarked: UnmarkedRequests) {
         requests = version == .zero ? nil : RequestTable(forgotten: version, unmarked: unmarked)
     }
 
     /// The requests to send with a copy of the table at `version`.
     func requestTail(through version: Version) -> CopyTail {
-        var tail: CopyTail = requests?.tail(through: version) ?? CopyTail(requests: [], forgotten: .zero, unmarked: nil)
+        var tail: CopyTail = requests?.tail(through: version) ?? CopyTail(requests: [], forgotten: .zero, unmarked: .zero)
         tail.inherited = inheritedRequests?.copied ?? []
         return tail
     }

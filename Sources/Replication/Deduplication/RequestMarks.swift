@@ -10,19 +10,10 @@ struct RequestMarks {
     /// The origin of each of `marks`, in an array of its own: a search reads nothing else.
     private var origins: [UInt64] = []
     private var marks: [RememberedRequest] = []
-    /// The latest version of a mark that was evicted.
-    private var lost: Version
-    /// The same for marks stored by an earlier release, which did not record evictions. It applies only while the marks are at
-    /// their limit.
-    private let lostWhereFull: Version
+    /// The latest version of a mark that was evicted. Ids of writes up to it may be forgotten without a mark.
+    private(set) var unmarked: Version
 
-    init(unmarked: Version = .zero, whereFull: Version = .zero) {
-        lost = unmarked
-        lostWhereFull = whereFull
-    }
-
-    /// Ids of writes up to this version may be forgotten without a mark.
-    var unmarked: Version { marks.count < Limits.requestMarksPerSlotMax ? lost : max(lost, lostWhereFull) }
+    init(unmarked: Version = .zero) { self.unmarked = unmarked }
 
     var count: Int { marks.count }
     var all: [RememberedRequest] { marks }
@@ -52,7 +43,7 @@ struct RequestMarks {
         guard marks.count > Limits.requestMarksPerSlotMax,
             let oldest = marks.indices.min(by: { marks[$0].version < marks[$1].version })
         else { return nil }
-        lost = max(lost, marks[oldest].version)
+        unmarked = max(unmarked, marks[oldest].version)
         origins.remove(at: oldest)
         return marks.remove(at: oldest)
     }
@@ -61,7 +52,7 @@ struct RequestMarks {
     mutating func undo(after version: Version) {
         let kept = marks.filter { $0.version <= version }
         guard kept.count < marks.count else { return }
-        lost = max(lost, version)
+        unmarked = max(unmarked, version)
         marks = kept
         origins = kept.map(\.request.origin)
     }

@@ -39,14 +39,13 @@ package final class RequestTable {
     private var aged: AgeHorizon = AgeHorizon()
     private var unretried: AgeHorizon = AgeHorizon()
 
-    /// - Parameter unmarked: nil for a table stored by an earlier release, which kept marks only for clients.
     package init(
-        forgotten: Version = .zero, unmarked: UnmarkedRequests? = UnmarkedRequests(clients: .zero, coordinators: .zero),
+        forgotten: Version = .zero, unmarked: UnmarkedRequests = .zero,
         countMax: Int = Limits.requestIDsPerSlotMax
     ) {
         (self.forgotten, self.countMax) = (forgotten, countMax)
-        clients = RequestMarks(unmarked: unmarked?.clients ?? .zero, whereFull: unmarked == nil ? forgotten : .zero)
-        coordinators = RequestMarks(unmarked: unmarked?.coordinators ?? forgotten)
+        clients = RequestMarks(unmarked: unmarked.clients)
+        coordinators = RequestMarks(unmarked: unmarked.coordinators)
     }
 
     /// The table that a copy has brought.

@@ -109,7 +109,7 @@ package final class Integrity: ReplicationPart {
         return sum
     }
 
-    /// At a start, gives each slot of a wide shard its tally. Their sum must be the stored one.
+    /// At a start, gives each slot of the shard its tally. Their sum must be the stored one.
     /// - Parameter saved: spares a count that would read the disk.
     func countSlots(of replica: Replica, saved: [Slot: Tally]) {
         let stored: Tally = replica.tally
@@ -159,7 +159,7 @@ package final class Integrity: ReplicationPart {
 /// Keeps a corrupt entry from spreading. The scrub takes minutes to find one, and a write computed from it in the meantime would be
 /// replicated like any other.
 ///
-/// Invariant: a leader enters nothing in its log, and takes no step of a relocation, on the strength of an entry that fails its checksum
+/// Invariant: a leader enters nothing in its log, and ends no lock, on the strength of an entry that fails its checksum
 /// (`Store.isCorrupt`). It discards the computation and becomes corrupt; the request is held until the copy is repaired.
 ///
 /// A plain read is verified only if it finds a collection malformed, so that no client is told to delete what a repair would restore.

@@ -86,7 +86,7 @@ final class Scrubber: ReplicationPart {
         replica.scrub = scrub
         if scrub.counting == nil, chunk.isLast { endSlot(of: replica, scrub.tally) }
         // A disputed shard waits for its scrub, which must not spend seconds on empty slots.
-        guard !chunk.entries.isEmpty || !replica.isWide else { return Self.seekCost / 32 }
+        guard !chunk.entries.isEmpty else { return Self.seekCost / 32 }
         return chunk.entries.reduce(Self.seekCost) { $0 + $1.key.count + $1.entry.value.count }
     }
 

@@ -21,7 +21,7 @@ package final class FeedTail: ReplicationPart {
     package func setKept(_ isWanted: Bool) {
         guard replicator.isPersistent, isWanted != isKept else { return }
         if isWanted { begin() } else { (entries, released) = (nil, []) }
-        for item in replicator.configurations.wideShards { replicator.saveRecord(of: replica(item.shard)) }
+        for replica in replicator.configuredReplicas { replicator.saveRecord(of: replica) }
     }
 
     /// At a start, for a stored record that says `isKept`.

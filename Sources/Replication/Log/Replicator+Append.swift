@@ -30,7 +30,7 @@ extension Replicator {
         guard failure == nil, let leadership = replica.leadership, let version = replica.nextVersion else { return nil }
         let entry: LogEntry = LogEntry(
             version: version, request: RequestID(own: version), timestamp: wallTime, key: key,
-            change: replica.placed(change, under: key, in: slot))
+            change: change.placed(under: key, in: slot))
         propose(entry, in: replica, leadership)
         return version
     }
@@ -40,7 +40,7 @@ extension Replicator {
 
     /// Whether the shard is below its limits on pending writes.
     package func hasRoom(_ replica: Replica) -> Bool {
-        replica.log.pendingCount < replica.pendingWritesMax && replica.log.pendingBytes < Limits.pendingBytesPerSlotMax
+        replica.log.pendingCount < settings.pendingWritesMax && replica.log.pendingBytes < Limits.pendingBytesPerSlotMax
     }
 
     /// They also leave with any batch that is synced anyway. So they are durable before a promise that names their position.

@@ -50,9 +50,6 @@ extension Replicator {
 extension Replicator {
     /// The first chunk of `range`. It may reach beyond the range's end.
     func chunk(of replica: Replica, in range: KeyRange) throws(StoreError) -> StoreChunk {
-        guard replica.isWide else {
-            return try store.chunk(of: replica.firstSlot, after: range.after, bytesMax: settings.chunkBytesMax)
-        }
         let last: Slot? = range.through.flatMap(replica.position(after:))?.slot
         var (entries, left): ([(key: [UInt8], entry: Entry)], Int) = ([], settings.chunkBytesMax)
         var next: (slot: Slot, after: [UInt8]?)? = replica.position(after: range.after)

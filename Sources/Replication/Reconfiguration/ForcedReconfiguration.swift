@@ -22,7 +22,7 @@ package final class ForcedReconfiguration: ReplicationPart {
 
     /// This node's copies of all shards that cannot recover by themselves.
     package func repairReport() -> RepairReport {
-        RepairReport(digests: replicator.configurationDigests(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
+        RepairReport(digest: replicator.configurationDigest(), copies: replicator.configuredReplicas.compactMap(reportedCopy))
     }
 
     private func reportedCopy(of replica: Replica) -> SlotCopy? {
@@ -68,9 +68,7 @@ package final class ForcedReconfiguration: ReplicationPart {
                 guard order != replica.repairOrder || now >= replica.orderValidUntil else { continue }
                 replica.orderValidUntil = end
                 replica.repairOrder = order
-                if replica.isWide || replicator.targets.shapesShards {
-                    replica.repairFloor = replicator.configurations.highestEpoch
-                }
+                replica.repairFloor = replicator.configurations.highestEpoch
                 repeatsOrdersUntil = now + Self.repetitionMax
                 // A later order without a source does not undo an earlier order's choice of copy.
                 replica.recoverySource = order.kind == .beginAnew ? order.source : replica.recoverySource

@@ -13,10 +13,10 @@ struct Heritage {
 
     /// - Precondition: the logs of `old` have no pending entries.
     init(for configuration: Configuration, of old: [Replica], hasMutant: Bool) {
-        let slots: SlotSet = configuration.slots ?? SlotSet()
+        let slots: SlotSet = configuration.slots
         sources =
             old.count == 1
-            ? old : old.filter { slots.contains($0.firstSlot) || $0.isWide && !$0.slots.intersection(slots).isEmpty }
+            ? old : old.filter { slots.contains($0.firstSlot) || $0.slotCount > 1 && !$0.slots.intersection(slots).isEmpty }
         holding = sources.allSatisfy { $0.holding == .nothing } ? .nothing : .partial
         position = sources.map { $0.log.commit }.max() ?? .zero
         guard sources.allSatisfy({ $0.holding == .whole }) else { return }

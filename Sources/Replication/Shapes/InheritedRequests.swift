@@ -92,7 +92,7 @@ final class InheritedRequests {
                 RememberedRequest(request: mark.request, version: version, timestamp: mark.timestamp, answer: BriefAnswer()))
             free = Version(rawValue: version.rawValue &- 1)
         }
-        let unmarked: [UnmarkedRequests] = tails.compactMap(\.unmarked)
+        let unmarked: [UnmarkedRequests] = tails.map(\.unmarked)
         return CopyTail(
             requests: marks.reversed(), forgotten: position,
             unmarked: UnmarkedRequests(

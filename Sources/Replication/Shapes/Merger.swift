@@ -18,26 +18,37 @@ final class Merger: ReplicationPart {
     /// Each merge sends all configurations to all nodes. This is the pause after it, for each shard and node.
     private static let pause: Duration = .microseconds(7)
     private static let idleInterval: Duration = .seconds(1)
+    /// More shards than this in one group do not wait for stable targets. A migrated ring begins with thousands.
+    fileprivate static let patientShardsMax: Int = 32
 
     private var nextAt: Instant = .zero
+    /// Until then the targets may change again, which could undo a merge.
+    private var stableAt: Instant = .zero
     private var latestDonors: [ShardID] = []
 
-    func onNewPlacement() { nextAt = now + settings.mergeAfter }
+    func onNewPlacement() {
+        stableAt = now + settings.mergeAfter
+        nextAt = min(nextAt, stableAt)
+    }
 
     // MARK: At the leader
 
     /// Begins at most one merge.
     func onTick() {
         guard now >= nextAt, !replicator.isStopping, reconfigurer.closingCount == 0 else { return }
-        guard replicator.targets.shapesShards, case let led = replicator.configurations.led.shards(of: me), led.count > 1 else {
-            return nextAt = now + Self.idleInterval
+        // After a start, opening the shards comes first.
+        let hurriedMin: Int = replicator.census.counts.mayOpen == 0 ? Self.patientShardsMax + 1 : .max
+        let shardsMin: Int = now < stableAt ? hurriedMin : 2
+        guard replicator.targets.shapesShards, case let led = replicator.configurations.led.shards(of: me), led.count >= shardsMin
+        else {
+            return nextAt = now + (now < stableAt ? min(stableAt.since(now), Self.idleInterval) : Self.idleInterval)
         }
         let groups: [Int: [Replica]] = Dictionary(grouping: led.map(replica).filter { !$0.needsSplit }) {
             replicator.targets.group(of: $0.firstSlot)
         }
         let pause: Duration = Self.pause * (replicator.configurations.shards.count * (replicator.connectedPeers.count + 1))
         nextAt = now + (groups.count < led.count ? pause : max(pause, Self.idleInterval))
-        for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count > 1 {
+        for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count >= shardsMin {
             guard case let ready = group.lazy.filter(isReady).prefix(Self.donorsMax + 1), ready.count > 1 else { continue }
             return begin(Array(ready))
         }
@@ -124,4 +135,9 @@ final class Merger: ReplicationPart {
                 return donor.epoch == part.epoch && donor.isComplete && donor.log.position == part.end
             }
     }
+}
+
+extension Replicator {
+    /// True while many shards are about to merge. New targets would have to move each of them first.
+    package var hasCrowdedGroups: Bool { configurations.shards.count > targets.groupCount * Merger.patientShardsMax }
 }

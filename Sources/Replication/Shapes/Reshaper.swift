@@ -28,16 +28,14 @@ package final class Reshaper: ReplicationPart {
 
     /// Does nothing unless the configurations have each slot of the ring once.
     func adopt(table: [ShardConfiguration], from node: NodeID?) {
-        guard table.reduce(0, { $0 + ($1.configuration.slots?.count ?? 1) }) == settings.slotCount else { return }
-        var slots: SlotSet = SlotSet()
-        for item in table {
-            if let several = item.configuration.slots { slots.formUnion(several) } else { slots.insert(item.shard.firstSlot) }
-        }
-        let wide: [Configuration] = table.map(\.configuration).filter { $0.slots != nil }
-        guard slots.count == settings.slotCount, wide.allSatisfy({ $0.outcomes.count == 1 }) else { return }
+        guard table.reduce(0, { $0 + $1.configuration.slots.count }) == settings.slotCount else { return }
+        let configurations: [Configuration] = table.map(\.configuration)
+        guard SlotSet(configurations.lazy.flatMap(\.slots)).count == settings.slotCount,
+            configurations.allSatisfy({ $0.outcomes.count == 1 })
+        else { return }
         // Lost members may go on merging among themselves, while the others repair the parts.
         guard node.flatMap({ replicator.peers[$0]?.member }).map(replicator.isLost) != true else { return }
-        adopt(wide)
+        adopt(configurations)
     }
 
     /// An invitation to a shard that this node does not know yet is taken up after the next table.
@@ -52,10 +50,10 @@ package final class Reshaper: ReplicationPart {
         replicator.saveRecord(of: replica)
     }
 
-    /// Removes the wide shard of a ring that this node never finished founding. The ring that it joins may have none.
+    /// Removes the shard of a ring that this node never finished founding.
     package func discardEmptyLeftovers() {
         let empty: [Replica] = replicator.replicas.filter {
-            $0.isWide && $0.epoch == 0 && $0.log.position == .zero && $0.bytes == 0
+            !$0.isPlaceholder && $0.epoch == 0 && $0.log.position == .zero && $0.bytes == 0
         }
         replicator.flushUnsaved()
         empty.forEach(erase)
@@ -63,7 +61,7 @@ package final class Reshaper: ReplicationPart {
     }
 
     func askForTable(_ node: NodeID?) {
-        if let node, node != me.node, asked.insert(node).inserted { spreader.sendDigests(to: node) }
+        if let node, node != me.node, asked.insert(node).inserted { spreader.sendDigest(to: node) }
     }
 
     func deleteFormerRequests(of shard: ShardID) { formerRequests.deleteAll(of: shard, at: replicator) }
@@ -75,7 +73,7 @@ package final class Reshaper: ReplicationPart {
 
     private func adopt(_ configurations: [Configuration]) {
         let covers: [Cover] = Cover.all(in: configurations) { slot in
-            replicator.replicasBySlot[slot.index].flatMap { $0.isWide || $0.epoch > 0 || $0.holding != .nothing ? $0 : nil }
+            replicator.replicasBySlot[slot.index].flatMap { $0.isPlaceholder && $0.holding == .nothing ? nil : $0 }
         }
         for cover in covers { replace(cover) }
         guard !covers.isEmpty else { return }
@@ -91,7 +89,7 @@ package final class Reshaper: ReplicationPart {
         cover.old.forEach(erase)
         replicator.remove(cover.old)
         var requests: [ShardID: InheritedRequests?] = [:]
-        let new: [Replica] = zip(cover.new, copies).compactMap { configuration, copy in
+        let new: [Replica] = zip(cover.new, copies).map { configuration, copy in
             guard copy.holding == .whole, !has(.reshapeWithoutRequestIDs), let source = copy.sources.first?.shard else {
                 return begin(configuration, with: copy, nil)
             }
@@ -136,7 +134,6 @@ package final class Reshaper: ReplicationPart {
     /// Deletes what the store has under the shard's name.
     private func erase(_ old: Replica) {
         guard !replicator.isGateway else { return }
-        if !has(.mergeWithoutTallies) { old.shareTally() }
         old.log.trim(through: old.log.commit) { store.removeLogEntry($0, of: old.shard) }
         store.setMeta(.shard(old.shard), to: nil)
         store.setMeta(.progress(old.shard), to: nil)
@@ -148,10 +145,10 @@ package final class Reshaper: ReplicationPart {
         old.restoreTally(Tally(of: old.firstSlot))
     }
 
-    private func begin(_ configuration: Configuration, with heritage: Heritage, _ requests: InheritedRequests?) -> Replica? {
-        guard let shard = configuration.shard, let slots = configuration.slots else { return nil }
+    private func begin(_ configuration: Configuration, with heritage: Heritage, _ requests: InheritedRequests?) -> Replica {
+        let shard: ShardID = configuration.shard
         let new: Replica = replica(shard)
-        new.widen(to: slots)
+        new.setSlots(configuration.slots)
         heritage.pass(to: new)
         (new.requests, new.inheritedRequests) = (requests.map { RequestTable($0.marks, now: now) }, requests)
         for mark in new.requests?.marks ?? [] { replicator.setMeta(.request(shard, mark.version)) { $0.write(mark) } }
@@ -167,6 +164,6 @@ extension Configuration {
     /// Where the log of `old` ends, if this configuration follows its epoch directly.
     package func end(of old: Replica) -> Version? {
         guard parts.isEmpty else { return parts.first { $0.shard == old.shard && $0.epoch == old.epoch }?.end }
-        return predecessor == old.epoch && shard.map({ old.holds($0.firstSlot) }) == true ? base : nil
+        return predecessor == old.epoch && old.holds(shard.firstSlot) ? base : nil
     }
 }

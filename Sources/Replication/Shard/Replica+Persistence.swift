@@ -5,6 +5,8 @@ import TorcWire
 
 extension Replica {
     // On disk: do not change them.
+    /// The first byte of a record. Those of earlier data formats begin with 0 or 1 (`ShardMigration`).
+    static let recordFormat: UInt8 = 18
     private static let corruptFlag: UInt8 = 1
     private static let disputedFlag: UInt8 = 2
     private static let followedFlag: UInt8 = 4
@@ -13,6 +15,7 @@ extension Replica {
     /// - Parameter isFollowed: whether the node keeps a `FeedTail`.
     func encodeRecord(isFollowed: Bool = false) -> [UInt8] {
         var writer = ByteWriter()
+        writer.write(Self.recordFormat)
         writer.write(configuration)
         writer.write(previousMembers)
         writer.write(bases)
@@ -24,10 +27,9 @@ extension Replica {
         let integrityFlags: UInt8 = (isCorrupt ? Self.corruptFlag : 0) | (isDisputed ? Self.disputedFlag : 0)
         writer.write(integrityFlags | (isFollowed ? Self.followedFlag : 0))
         writer.write(repairSource)
-        guard let wide else { return writer.bytes }
         // Leftover data has no configuration to name its slots.
         if configuration == nil {
-            writer.write(wide.slots)
+            writer.write(slots)
         } else if let inheritedRequests {
             writer.write(inheritedRequests.stored)
         }
@@ -36,6 +38,7 @@ extension Replica {
 
     func restoreRecord(_ bytes: [UInt8], ifFollowed: () -> Void = {}) throws(DecodeError) {
         var reader = ByteReader(bytes)
+        guard try reader.readUInt8() == Self.recordFormat else { throw .invalid("format") }
         configuration = try reader.readOptional()
         previousMembers = try reader.readArray(elementBytesMin: 13)
         bases = try reader.read()
@@ -44,15 +47,12 @@ extension Replica {
         heldEpoch = try reader.readUInt32()
         acceptor = Acceptor(promised: try reader.readOptional(), accepted: try reader.readOptional())
         floor = try reader.read()
-        // Records of earlier versions end here.
-        if !reader.isAtEnd {
-            let flags = try reader.readUInt8()
-            isCorrupt = flags & Self.corruptFlag != 0
-            isDisputed = flags & Self.disputedFlag != 0
-            if flags & Self.followedFlag != 0 { ifFollowed() }
-            repairSource = try reader.readOptional()
-        }
-        if !reader.isAtEnd, !isWide { widen(to: try reader.read()) }
+        let flags: UInt8 = try reader.readUInt8()
+        isCorrupt = flags & Self.corruptFlag != 0
+        isDisputed = flags & Self.disputedFlag != 0
+        if flags & Self.followedFlag != 0 { ifFollowed() }
+        repairSource = try reader.readOptional()
+        if configuration == nil { setSlots(try reader.read()) }
         if !reader.isAtEnd { inheritedRequests = try InheritedRequests(reader.readBytes(max: Limits.valueBytesMax)) }
         isHeldDurably = true
     }
@@ -86,26 +86,17 @@ extension Replica {
         return replica
     }
 
-    /// The table's commit position and tally, and the bounds of the forgotten requests.
     func encodeProgress(to writer: inout ByteWriter) {
-        writer.write(log.commit)
-        tally.write(to: &writer)
-        writer.write(requestsForgotten)
-        guard requestsForgotten != .zero || !tally.spaces.isEmpty else { return }
-        writer.write(requests?.unmarked ?? UnmarkedRequests(clients: .zero, coordinators: .zero))
-        if !tally.spaces.isEmpty { writer.write(tally.spaces) }
+        ShardProgress(commit: log.commit, tally: tally, forgotten: requestsForgotten, unmarked: requests?.unmarked ?? .zero)
+            .write(to: &writer)
     }
 
     /// - Precondition: no log entry has been restored yet.
     func restoreProgress(_ bytes: [UInt8]) throws(DecodeError) {
-        var reader = ByteReader(bytes)
-        log = ShardLog(at: try reader.read())
-        var sum: Tally = try Tally(of: firstSlot, from: &reader)
-        let forgotten: Version = try reader.read()
-        // Records of earlier releases end here.
-        forgetRequests(through: forgotten, unmarked: reader.isAtEnd ? nil : try reader.read())
-        if !reader.isAtEnd { sum.spaces = try reader.read() }
-        restoreTally(sum)
+        let progress: ShardProgress = try ShardProgress(bytes, of: firstSlot)
+        log = ShardLog(at: progress.commit)
+        forgetRequests(through: progress.forgotten, unmarked: progress.unmarked)
+        restoreTally(progress.tally)
     }
 
     /// Restores the stored log entries, in ascending order. Applied entries are kept for members that lag.

@@ -29,8 +29,7 @@ package final class Replica {
     package private(set) var tally: Tally {
         didSet { node.note(oldValue, tally, isLed: leadership != nil) }
     }
-    /// Nil if the shard was founded with one slot.
-    package private(set) var wide: SlotTallies?
+    package private(set) var slotTallies: SlotTallies
     /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
         get { currentLeadership }
@@ -87,12 +86,14 @@ package final class Replica {
             epoch = configuration?.epoch ?? 0
             memberCountByte = UInt8(clamping: configuration?.members.count ?? 0)
             isRetired = configuration?.receiver != nil
-            if !isWide, let slots = configuration?.slots { widen(to: slots) }
+            if isPlaceholder, let slots = configuration?.slots { setSlots(slots) }
             unsettle()
         }
     }
 
     // Rarely used fields.
+    /// True until the shard's slots are known. It stands for its first slot alone meanwhile.
+    private(set) var isPlaceholder: Bool = true
     /// The previous epoch's members, from which a new member may fetch data.
     var previousMembers: [Member] = []
     package internal(set) var bases = BaseHistory()
@@ -113,42 +114,28 @@ package final class Replica {
         self.shard = shard
         self.node = node
         tally = Tally(of: shard.firstSlot)
+        slotTallies = SlotTallies(SlotSet([shard.firstSlot]), spansRing: false, in: node.tallies)
     }
 
-    func widen(to slots: SlotSet) {
+    func setSlots(_ slots: SlotSet) {
         let before: SlotCensus.Counts = census
-        wide = SlotTallies(slots, spansRing: slots.count == node.ringSlotCount, in: node.tallies)
-        // The stored sum of a copy without a configuration has stood for its first slot.
-        if tally.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, tally(of: firstSlot)) }
+        slotTallies = SlotTallies(slots, spansRing: slots.count == node.ringSlotCount, in: node.tallies)
+        isPlaceholder = false
         node.replace(before, by: census)
-    }
-
-    /// Leaves the tally of a shard that is not wide to the union that takes over its slot.
-    func shareTally() {
-        guard !isWide, case let own = tally else { return }
-        widen(to: slots)
-        wide?.replace(by: own)
-        if own.needsUpkeep { node.delegate?.onUpkeepChange(in: firstSlot, own) }
     }
 
     // MARK: Tallies
 
     @inline(__always)
-    package func tally(of slot: Slot) -> Tally { wide?[slot] ?? tally }
+    package func tally(of slot: Slot) -> Tally { slotTallies[slot] }
 
     /// - Parameter new: of one of the shard's slots.
     @inline(__always)
     func setTally(_ new: Tally) {
-        let old: Tally
-        if let wide {
-            old = wide.replace(by: new)
-            var sum: Tally = tally
-            sum.replace(old, by: new)
-            tally = sum
-        } else {
-            old = tally
-            tally = new
-        }
+        let old: Tally = slotTallies.replace(by: new)
+        var sum: Tally = tally
+        sum.replace(old, by: new)
+        tally = sum
         if new.differsInUpkeep(from: old) { node.delegate?.onUpkeepChange(in: new.slot, new) }
     }
 
@@ -164,15 +151,10 @@ package final class Replica {
     }
 
     /// The sum may have been stored for records that have rotted since.
-    func addUpTallies() {
-        if let wide { tally = wide.slots.reduce(Tally(of: firstSlot)) { $0 + wide[$1] } }
-    }
+    func addUpTallies() { tally = slots.reduce(Tally(of: firstSlot)) { $0 + slotTallies[$1] } }
 
-    /// Restores the stored sum. In a shard of several slots, theirs stay as they are.
-    func restoreTally(_ sum: Tally) {
-        let old: Tally = exchange(&tally, with: sum)
-        if !isWide, sum.differsInUpkeep(from: old) { node.delegate?.onUpkeepChange(in: firstSlot, sum) }
-    }
+    /// Restores the stored sum. The slots' tallies stay as they are.
+    func restoreTally(_ sum: Tally) { tally = sum }
 
     /// Invalidates what the census has cached about this shard's state.
     package func unsettle() {
@@ -225,6 +207,4 @@ package final class Replica {
         log.lastPending(of: name, where: changesName)
     }
 
-    /// The most writes that may be pending. Further ones wait at the gate.
-    package var pendingWritesMax: Int { isWide ? Limits.pendingWritesPerShardMax : Limits.pendingWritesPerSlotMax }
 }

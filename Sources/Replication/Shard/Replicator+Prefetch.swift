@@ -132,7 +132,8 @@ extension Replicator {
 
     /// Prefetches the records and the tallies of their slots.
     private func prefetch(_ names: UnsafeBufferPointer<RecordName>, in replica: Replica) {
-        if let wide = replica.wide { for name in names { wide.prefetch(name.slot) } }
+        let tallies: SlotTallies = replica.slotTallies
+        for name in names { tallies.prefetch(name.slot) }
         store.prefetch(names)
     }
 
@@ -143,7 +144,7 @@ extension Replicator {
             for replica in replicas {
                 replica._withUnsafeGuaranteedRef { replica in
                     guard let change = replica.log.nextCommit else { return }
-                    if replica.isPartial, let slot = change.slot { replica.wide?.prefetch(slot) }
+                    if replica.isPartial, let slot = change.slot { replica.slotTallies.prefetch(slot) }
                     names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
                     count += 1
                 }

@@ -3,9 +3,9 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// The slots of a wide shard, and the tally of each. Their sum is stored with the shard, and they are stored beside it.
+/// The slots of a shard, and the tally of each. Their sum is stored with the shard, and they are stored beside it.
 package final class SlotTallies {
-    /// The tallies of all wide shards of a node, so that a split or merge need not move them.
+    /// The tallies of all shards of a node, so that a split or merge need not move them.
     final class Table {
         /// By slot. Empty until the first one is set.
         fileprivate var tallies: [Tally] = []

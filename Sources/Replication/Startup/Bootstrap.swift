@@ -5,35 +5,28 @@ import TorcWire
 
 /// Creates the shards of a new ring, or restores them from the store at a start.
 package final class Bootstrap: ReplicationPart {
-    /// Makes this the first node of a new ring: it leads every shard, at epoch 1.
+    /// Makes this the first node of a new ring, and the leader of its one shard.
     /// - Parameter slots: tests pass a subset to get a small ring.
-    package func found(_ slots: some Sequence<Slot> = Slot.all, asOneShard: Bool = false) {
-        for (replica, several) in shards(of: slots, asOne: asOneShard) {
-            let configuration = Configuration(epoch: settings.firstEpoch, members: [me], base: .zero, slots: several)
-            replicator.setConfiguration(configuration, of: replica)
-            replica.bases.add(.zero, of: configuration.epoch, after: 0)
-            replica.holding = .whole
-            replica.heldEpoch = configuration.epoch
-            replica.leadership = Leadership(of: replica, flows: [], ticketCount: delegate?.ticketCount ?? 0)
-            replicator.noteReconfigured(replica)
-            replicator.saveRecord(of: replica)
-            replicator.deferHeld(replica)
-        }
+    package func found(_ slots: some Sequence<Slot> = Slot.all) {
+        let configuration: Configuration = Configuration(
+            epoch: settings.firstEpoch, members: [me], base: .zero, slots: SlotSet(slots))
+        let replica: Replica = replica(configuration.shard)
+        replicator.setConfiguration(configuration, of: replica)
+        replica.bases.add(.zero, of: configuration.epoch, after: 0)
+        replica.holding = .whole
+        replica.heldEpoch = configuration.epoch
+        replica.leadership = Leadership(of: replica, flows: [], ticketCount: delegate?.ticketCount ?? 0)
+        replicator.noteReconfigured(replica)
+        replicator.saveRecord(of: replica)
+        replicator.deferHeld(replica)
     }
 
-    /// Gives each shard the first configuration of a ring that several nodes found together.
-    package func found(_ slots: some Sequence<Slot>, asOneShard: Bool = false, members: (Slot) -> [Member]) {
+    /// Enters the first configuration of a ring that several nodes found together. It is one shard, with the members of its first slot.
+    package func found(_ slots: some Sequence<Slot>, members: (Slot) -> [Member]) {
         // The others are only now joining: the time that they spent waiting is no reason for a failover.
         replicator.resetStartTime()
-        for (replica, several) in shards(of: slots, asOne: asOneShard) {
-            epochs.adopt(Configuration(epoch: 1, members: members(replica.firstSlot), base: .zero, slots: several), of: replica)
-        }
-    }
-
-    private func shards(of slots: some Sequence<Slot>, asOne: Bool) -> [(replica: Replica, slots: SlotSet?)] {
-        let all: SlotSet = SlotSet(slots)
-        guard asOne, let first = all.first(from: 0) else { return all.map { (replicator.replica($0), nil) } }
-        return [(replicator.replica(first), all)]
+        guard case let all = SlotSet(slots), let first = all.first(from: 0) else { return }
+        epochs.adopt(Configuration(epoch: 1, members: members(first), base: .zero, slots: all))
     }
 
     /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
@@ -54,11 +47,10 @@ package final class Bootstrap: ReplicationPart {
     package func restoreLeftovers() throws(StoreError) { try restore(asLeftovers: true) }
 
     private func restore(asLeftovers areLeftovers: Bool) throws(StoreError) {
-        var requests: [[RememberedRequest]] = Array(repeating: [], count: ShardID.count)
-        var tallies: [Slot: Tally] = [:]
-        try store.loadMeta { (key, value) throws(StoreError) in
-            try self.restoreMeta(key, value, requests: &requests, tallies: &tallies)
-        }
+        let stored: StoredShards = try StoredShards(of: me, in: store)
+        let requests: [[RememberedRequest]] = stored.requests
+        let tallies: [Slot: Tally] = stored.tallies.merging(stored.migratedTallies) { $1 }
+        try restoreReplicas(from: stored)
         replicator.loading.begin()
         if areLeftovers {
             for replica in replicator.replicas {
@@ -66,7 +58,7 @@ package final class Bootstrap: ReplicationPart {
                 replicator.saveRecord(of: replica)
             }
         }
-        for replica in replicator.replicas.filter({ $0.isWide && $0.configuration == nil }) {
+        for replica in replicator.replicas.filter({ $0.configuration == nil }) {
             replicator.claimSlots(for: replica)
         }
         var logs: [[LogEntry]] = Array(repeating: [], count: ShardID.count)
@@ -74,7 +66,7 @@ package final class Bootstrap: ReplicationPart {
         for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot == slot || !logs[slot.index].isEmpty {
             restoreTail(of: replicator.replica(slot), log: logs[slot.index], requests: requests[slot.index], tallies: tallies)
         }
-        replicator.census.tallies.compare(with: tallies)
+        replicator.census.tallies.compare(with: stored.tallies)
         // A merge deletes the request ids of its parts gradually, and a crash may have cut that short.
         for slot in Slot.all where replicator.replicasBySlot[slot.index]?.firstSlot != slot {
             for request in requests[slot.index] { store.setMeta(.request(ShardID(startingAt: slot), request.version), to: nil) }
@@ -82,26 +74,25 @@ package final class Bootstrap: ReplicationPart {
         replicator.boundBacklog()
     }
 
-    private func restoreMeta(
-        _ key: MetaKey, _ value: [UInt8], requests: inout [[RememberedRequest]], tallies: inout [Slot: Tally]
-    ) throws(StoreError) {
-        do throws(DecodeError) {
-            switch key {
-            case .shard(let shard): try replica(shard).restoreRecord(value, ifFollowed: replicator.feedTail.restore)
-            case .progress(let shard): try replica(shard).restoreProgress(value)
-            case .request(let shard, _):
-                var reader = ByteReader(value)
-                requests[shard.index].append(try reader.read())
-            case .tally(let slot): tallies[slot] = TallyRun.tally(of: slot, from: value)
-            case .ring: break
+    private func restoreReplicas(from stored: StoredShards) throws(StoreError) {
+        for (shard, record) in stored.records.sorted(by: { $0.key < $1.key }) {
+            try StoredShards.decoding(.shard(shard)) { () throws(DecodeError) in
+                try replica(shard).restoreRecord(record, ifFollowed: replicator.feedTail.restore)
             }
-        } catch {
-            throw StoreError("the data folder is damaged at \(key): \(error); restore it from another member")
+        }
+        for (shard, progress) in stored.progress.sorted(by: { $0.key < $1.key }) {
+            try StoredShards.decoding(.progress(shard)) { () throws(DecodeError) in try replica(shard).restoreProgress(progress) }
+        }
+        guard !stored.migrated.isEmpty else { return }
+        notice(.info("the data folder is migrated to the present format"))
+        // They reach the store in one batch, so a crash leaves either format whole.
+        for shard in stored.migrated {
+            replicator.saveRecord(of: replica(shard))
+            if stored.progress[shard] != nil { replicator.markProgress(of: replica(shard)) }
         }
     }
 
     private func restoreTail(of replica: Replica, log: [LogEntry], requests: [RememberedRequest], tallies: [Slot: Tally]) {
-        replicator.recount(replica)
         replica.restoreLog(log)
         for request in requests.sorted(by: { $0.version < $1.version }) {
             replicator.remember(request, in: replica)
@@ -115,7 +106,7 @@ package final class Bootstrap: ReplicationPart {
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         applyRestartMutants(replica, configuration)
-        if replica.isWide, replica.holding == .whole { integrity.countSlots(of: replica, saved: tallies) }
+        if replica.holding == .whole { integrity.countSlots(of: replica, saved: tallies) }
         recheckCorruption(replica)
         attend(replica)
         replicator.restoreBacklog(of: replica)

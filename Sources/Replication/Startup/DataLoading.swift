@@ -31,10 +31,7 @@ package final class DataLoading: ReplicationPart {
         replicator.connectedPeers.forEach(announce)
     }
 
-    /// A ring with wide shards has no node that is too old for the message.
-    func announce(to node: NodeID) {
-        if !replicator.configurations.wideShards.isEmpty { send(.loading(isUnderWay), to: node) }
-    }
+    func announce(to node: NodeID) { send(.loading(isUnderWay), to: node) }
 
     /// Whether a leader should not hand over to that member yet, since it or another member can serve from memory.
     /// - Parameter mustYield: true if the leader cannot stay.

@@ -6,7 +6,7 @@ extension StatusReporter {
         var found: [Bound] = []
         var (copies, proposals, closings, wronglySettled): (Int, Int, Int, Int) = (0, 0, 0, 0)
         for replica in replicator.configuredReplicas {
-            found.check("pending writes", replica.log.pendingCount, max: replica.pendingWritesMax)
+            found.check("pending writes", replica.log.pendingCount, max: settings.pendingWritesMax)
             found.check("request ids", replica.requests?.count ?? 0, max: Limits.requestIDsPerSlotMax)
             found.check("request marks", replica.requests?.markCount ?? 0, max: Limits.requestMarksPerSlotMax)
             if replica.pull != nil { copies += 1 }

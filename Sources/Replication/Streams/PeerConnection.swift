@@ -33,10 +33,8 @@ package final class PeerConnection {
     /// Tracks how recently the peer has confirmed, like a lease but without a promise (`Confirmations.isInContact`).
     var contact: Lease = Lease()
 
-    /// The groups of shards whose digests differ from the peer's, and that have yet to be sent.
-    var differingGroups: [Int] = []
-    /// True if its next digests predate the founding plan that it was sent: it derives the configurations itself.
-    package var skipsNextDigests: Bool = false
+    /// True if its next digest predates the founding plan that it was sent: it derives the configurations itself.
+    package var skipsNextDigest: Bool = false
 
     // Output buffered for this connection
     var appends: [Append] = []
@@ -58,7 +56,6 @@ package final class PeerConnection {
     func closeSession() {
         session = 0
         (lease, contact) = (Lease(), Lease())
-        differingGroups.removeAll()
         appends.removeAll()
         appendBytes = 0
         settled.removeAll()

@@ -19,7 +19,7 @@ extension Replicator {
         capacity.onSessionOpened(with: member.node)
         fullMember.onSessionOpened()
         delegate?.onSessionOpened(with: member.node)
-        spreader.sendDigests(to: member.node)
+        spreader.sendDigest(to: member.node)
         forced.repeatOrders(to: member.node)
         for replica in configuredReplicas where concerns(replica, member) {
             agenda.review(replica.shard, isIntroduction: replica.configuration?.primary == member)
@@ -138,7 +138,7 @@ extension Replicator {
 
     func handle(_ message: PeerMessage, from node: NodeID, member: Member) {
         switch message {
-        case .configurationDigests(let digests): spreader.onDigests(digests, from: node)
+        case .configurationDigest(let digest): spreader.onDigest(digest, from: node)
         case .configurations(let list): spreader.onConfigurations(list, from: node)
         case .append(let list):
             let led = configurations.led.shards(of: member)

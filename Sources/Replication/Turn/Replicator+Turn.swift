@@ -20,7 +20,7 @@ import TorcWire
 extension Replicator {
     /// True if there is nothing to do but to wait for the store.
     package var isQuiet: Bool {
-        !hasWork && !agenda.isReviewing && !spreader.isAnyLagging && supplier.isIdle && !isAnyChangeWaiting
+        !hasWork && !agenda.isReviewing && supplier.isIdle && !isAnyChangeWaiting
             && failover.isIdle && !outgoing.isSettledDue(now: now)
     }
 
@@ -36,7 +36,7 @@ extension Replicator {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        if agenda.isReviewing || spreader.isAnyLagging { return now }
+        if agenda.isReviewing { return now }
         return confirmations.nextVoteAt.orEarlier(reconfigurer.nextBatchAt).orEarlier(copier.nextBatchAt)
             .orEarlier(outgoing.settledDueAt).orEarlier(unsent.dueAt)
     }
@@ -53,7 +53,6 @@ extension Replicator {
         if failover.isCheckDue { failover.watchLeaders() }
         supplier.supplyWaiting()
         if copier.hasParked { copier.resumeParked() }
-        spreader.sendMissedGroups()
     }
 
     package func handleOwnMessages() {

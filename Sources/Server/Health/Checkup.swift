@@ -106,13 +106,9 @@ struct Checkup {
     }
 
     private var settings: [Finding] {
-        var warnings: [String] = node.ringNode.configurationWarnings
-        if node.ringNode.layout == .sharded, node.options.foundingLayout == .auto {
-            warnings.append(
-                "the ring has a log for each slot, so pipelines can run out of order and transactions are slow: "
-                    + "run torc RING sharding=auto, or keep it so with -sharding always")
-        }
-        return judge(.settings, warnings: warnings, otherwise: "its flags agree with the ring's settings" + (orderRemark ?? ""))
+        judge(
+            .settings, warnings: node.ringNode.configurationWarnings,
+            otherwise: "its flags agree with the ring's settings" + (orderRemark ?? ""))
     }
 
     /// Nil if a connection's commands take effect in the order sent.
@@ -120,8 +116,6 @@ struct Checkup {
         let remedy: String? =
             if node.options.redisCluster {
                 "as in Redis Cluster"
-            } else if node.ringNode.layout == .sharded {
-                "which torc RING sharding=auto would change"
             } else if node.ringNode.layout.maySplit, node.ringParameters.pipelineOrder == .perKey {
                 "which torc RING pipeline-order=strict would change"
             } else {

@@ -23,7 +23,6 @@ extension TorcNode {
         redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         let coordinator: Coordinator = ringNode.coordinator
-        redis.submitTogether = { [unowned coordinator] in coordinator.submitTogether(in: $0.parts.lazy.map(\.slot), $1) }
         redis.hasPeers = { [unowned replicator = ringNode.replicator] in !replicator.hasNoPeers }
         redis.sharesEntries = { [unowned service = ringNode.service] in
             service.sharedWrites.isEnabled && (service.replicator.isPersistent || !service.replicator.hasNoPeers)

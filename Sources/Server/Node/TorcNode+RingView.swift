@@ -94,7 +94,7 @@ extension TorcNode: RingView {
 
     func readFeed(_ request: FeedRequest) -> FeedReply? {
         _ = now
-        guard let ring = ringNode.ringID, ringNode.layout.hasWideShards, ringNode.replicator.areAllShardsWide else { return nil }
+        guard let ring = ringNode.ringID, ringNode.replicator.knowsAllShards else { return nil }
         var reply: FeedReply = ringNode.service.feed.reply(to: request)
         (reply.ring, reply.nodes) = (ring.description, nodes.filter { $0.status != .down }.map(\.address))
         return reply

@@ -14,7 +14,7 @@ extension TorcNode: NodeDesk {
         notes.refresh()
         ringNode.surveys.requestStatuses { [unowned self] in
             var report = StatusReport(ring: ringID, replicas: ringNode.replicas, nodes: rows($0), redundancy: ringNode.redundancy)
-            if ringNode.layout.hasWideShards { report.shards = ringNode.replicator.configurations.shards.count }
+            report.shards = ringNode.replicator.configurations.shards.count
             if ringNode.service.isOneShard { report.leader = configuration(of: Slot(key: []))?.primary.node }
             report.databases = DatabaseReport.all(from: $0.values, ringParameters, clients.layout) {
                 configuration(of: $0)?.primary.node

@@ -10,7 +10,7 @@ extension Admission {
     /// Upkeep leaves most of a shard's capacity for pending writes to clients.
     func admitsUpkeep(of database: Database, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
-        return replica.log.pendingCount < replica.pendingWritesMax / 4 && admitsEviction(of: database, in: slot)
+        return replica.log.pendingCount < settings.pendingWritesMax / 4 && admitsEviction(of: database, in: slot)
     }
 
     /// For upkeep of records that may belong to either of the slot's databases.
@@ -59,7 +59,7 @@ extension Admission {
             && (isLedSteadily(replica) || isFollowed(replica, by: replica.memberCount / 2))
     }
 
-    /// The locks and waiters in single slots of a wide shard do not make it unsteady.
+    /// The locks and waiters in single slots of a shard do not make it unsteady.
     @inline(__always)
     func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool {
         lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) || isStandby && mirrorHold.holds(replica)
@@ -74,14 +74,6 @@ extension Admission {
         guard isFollowed(replica, by: replica.memberCount - 1) else { return false }
         census.steady.insert(replica.shard)
         return true
-    }
-
-    /// Whether this node leads the shard as its only member, and would append a write now. A running backup rules that out, since it
-    /// keeps only transactions whole.
-    package func appendsAlone(in slot: Slot) -> Bool {
-        let replica: Replica = replica(slot)
-        return replica.memberCount == 1 && isClear(replica, .forWriteInPlace) && replicator.hasRoom(replica) && !isStuck(replica)
-            && !replica.keepsLog(at: now) && !replica.isWide && !backupCuts.hasSnapshot(of: slot)
     }
 
     /// Whether every member has room for more data, and this node may write for clients.

@@ -9,8 +9,7 @@ extension Admission {
 
     /// The locks on the databases that the request names, and on `awaited`.
     func locks(against request: ForwardedRequest, in replica: Replica, awaited: Awaited? = nil) -> Obstacles {
-        guard replica.isWide else { return lockTable.obstacles(in: replica) }
-        return homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { all, home in
+        homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { all, home in
             let found: Obstacles = lockTable.obstacles(at: home, replica)
             let passes: Bool =
                 found == .keyedCommand && awaited?.database?.home(in: replica.shard) != home
@@ -36,7 +35,7 @@ extension Admission {
             case .query(.holders), .query(.openCut), .query(.closeCut): []
             case .query(.keys), .query(.randomKey): [.zero]
             case .query(.names): [Database(in: slot)]
-            case .query, .relocation, .crossSlot, .mirror: [.zero, Database(in: slot)]
+            case .query, .lock, .crossSlot, .mirror: [.zero, Database(in: slot)]
             }
         return (databases + [awaited?.database]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
     }
@@ -44,10 +43,7 @@ extension Admission {
     /// Whether the request has to wait although the shard is serving.
     func isBlocked(_ request: ForwardedRequest, in replica: Replica, by found: Obstacles) -> Bool {
         if has(.servePastLongCommands), case .write = request.operation, !found.contains(.storedLock) { return false }
-        if has(.servePastReservations), case .procedure = request.operation, !found.includeAny(.storedLock + .longCommand) {
-            return false
-        }
-        if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request, replica) }
+        if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request) }
         if !replicator.acceptsAllData, mayAddData(request.operation), replicator.capacity.expectsSpace(in: replica) {
             return true
         }
@@ -80,30 +76,12 @@ extension Admission {
     }
 
     /// Whether the request passes both the lock and its waiters.
-    func passesLock(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
-        let slot: Slot = request.slot
-        if case .crossSlot(let step) = request.operation { return passesLock(step, in: slot, replica) }
-        guard case .relocation(let step) = request.operation, replica.isWide || lockTable.longCommand(at: slot) == nil else {
-            return false
+    func passesLock(_ request: ForwardedRequest) -> Bool {
+        switch request.operation {
+        // A fetch asks for further keys, unless it has lost its reservation.
+        case .crossSlot(.fetch(let fetch)): fetch.ticket.map { reservations.reservation($0, in: request.slot) == nil } ?? false
+        default: request.operation.isStep
         }
-        guard case .lock(let relocation, let home) = step else { return true }
-        // It counts as older than any transaction, which may be waiting for a slot that it has locked.
-        if lockTable.obstacles(at: slot, replica) == .reservation { return true }
-        // Two slots are locked in order, but all slots in any order. So the holder of one of two must not wait for a relocation that wants
-        // all.
-        return replica.findRequest(request.request) != nil
-            || home != nil && !relocation.isWide && slotLocks.lock(at: slot)?.relocation?.isWide == true
-    }
-
-    /// Whether the step goes ahead although the slot is locked.
-    private func passesLock(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
-        guard case .fetch(let fetch) = step else {
-            return !step.isWrite || replica.isWide || lockTable.longCommand(at: slot) == nil
-        }
-        // In a wide shard it asks for further keys, unless it has lost its reservation.
-        if let ticket = fetch.ticket { return !replica.isWide || reservations.reservation(ticket, in: slot) == nil }
-        return lockTable.obstacles(at: slot, replica) == .reservation
-            && lockTable.reservations(in: slot).allSatisfy { fetch.owner <= $0.owner }
     }
 
     /// Nil if the slot has no lock.
@@ -114,14 +92,10 @@ extension Admission {
         if let held = lockTable.reservations(in: slot).first, !held.isPrepared || lock == nil {
             return "slot \(slot) waits for a cross-slot transaction of \(held.coordinator)"
         }
-        if let lock, lock.intent != nil {
+        if let lock, !lock.isOfLongCommand {
             return "slot \(slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
         }
-        guard let lock, let relocation = lock.relocation else {
-            return lock == nil && lockTable.longCommand(at: slot) == nil ? nil : "slot \(slot) waits for a long command"
-        }
-        let work = lock.state == .open && lock.home != lock.id ? ", which slot \(lock.home.slot) has to decide" : ""
-        return "slot \(slot) waits for the end of a \(relocation.commandName) between databases\(work)"
+        return lock == nil && lockTable.longCommand(at: slot) == nil ? nil : "slot \(slot) waits for a long command"
     }
 
     /// Says which requests wait for a transaction that has held its locks for more than a second.

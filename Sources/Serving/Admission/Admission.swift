@@ -6,7 +6,7 @@ import TorcWire
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.
 ///
 /// Invariants: a waiting request is passed by no later one of its `WaitQueue.Sender`, except for the steps that end a lock. Other
-/// connections of its node pass it only in a wide shard, whose locks hold just some of its keys. It keeps its age
+/// connections of its node pass it only while locks hold just some of the keys. It keeps its age
 /// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
 package final class Admission: ServingPart {
     private enum Decision {
@@ -63,7 +63,7 @@ package final class Admission: ServingPart {
     /// The same for work on one database in one slot, which the locks of others do not stop.
     func isClear(_ replica: Replica, _ relevant: Obstacles, for database: Database, in slot: Slot) -> Bool {
         var found: Obstacles = obstacles(in: replica)
-        if replica.isWide, found.includeAny(.locks) || lockTable.mayBlock(slot, replica) {
+        if found.includeAny(.locks) || lockTable.mayBlock(slot, replica) {
             found = found.subtracting(.locks) + lockTable.obstacles(at: lockTable.home(of: database, for: slot, replica), replica)
             if !lockTable.reservations(in: slot).isEmpty || heldKeyRules.holdsAnyKey(in: slot) { found.formUnion(.reservation) }
         }
@@ -86,8 +86,8 @@ package final class Admission: ServingPart {
         if found.contains(.disputed), !found.includeAny(.corrupt + .sealed), let reason = integrity.stopReason(replica) {
             return .refuse(reason)
         }
-        // A backup's first read of a shard with several slots appends a mark, which must not divide staged effects.
-        let marksCut: Bool = replica.isWide && backupCuts.mustMark(for: request, replica)
+        // A backup's first read  of a shard appends a mark, which must not divide staged effects.
+        let marksCut: Bool = backupCuts.mustMark(for: request, replica)
         if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
         if isStandby, mirrorHold.holds(replica) {
             if mirrorHold.concerns(request, marksCut: marksCut) { return .waitForTurn }
@@ -95,7 +95,7 @@ package final class Admission: ServingPart {
             found.subtract(.waiters)
         }
         if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
-        if hasPartialLocks(replica, found) || replica.isWide && request.operation.isStep {
+        if hasPartialLocks(replica, found) || request.operation.isStep {
             let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)
             let isHeld: Bool =
                 isBlocked(request, in: replica, by: own) || followsOwnRequest(request, from: origin, replica)
@@ -104,7 +104,7 @@ package final class Admission: ServingPart {
         }
         if found.contains(.waiters), !has(.readBeforeHeldWrites),
             queue[replica]?.contains(where: { $0.origin == origin }) == true,
-            !passesLock(request, replica)
+            !passesLock(request)
         {
             return .waitForShard
         }
@@ -113,7 +113,7 @@ package final class Admission: ServingPart {
 
     /// Whether requests of the shard may wait for locks that do not concern the others.
     private func hasPartialLocks(_ replica: Replica, _ found: Obstacles) -> Bool {
-        replica.isWide && (!replica.spansRing || found.includeAny(.locks) || lockTable.mayBlock(replica.firstSlot, replica))
+        replica.isPartial || found.includeAny(.locks) || lockTable.mayBlock(replica.firstSlot, replica)
     }
 
     /// Whether an earlier request of its connection is waiting, or running as a long command.
@@ -161,7 +161,7 @@ package final class Admission: ServingPart {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
             }
             // It has come upon a lock, and has done nothing.
-            guard replica.isWide, let needed = executor.takeAwaited() else { return }
+            guard let needed = executor.takeAwaited() else { return }
             if case .keys = needed { reservations.noteWait(in: request.slot) }
             noteBlocked(replica)
             hold(request, from: origin, replica, since: since, awaited: needed)
@@ -188,7 +188,7 @@ package final class Admission: ServingPart {
     }
 
     func isIdle(_ replica: Replica) -> Bool {
-        !queue.hasAny(in: replica) && isClear(replica, .longCommand + .reservation)
+        !queue.hasAny(in: replica) && isClear(replica, .longCommand)
     }
 
     func hold(
@@ -225,7 +225,7 @@ package final class Admission: ServingPart {
     /// Whether a full log is half empty again. Resuming walks the whole line, which pays only for many writes.
     var hasDrainedLog: Bool {
         fullShards.contains {
-            $0.log.pendingCount <= $0.pendingWritesMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
+            $0.log.pendingCount <= settings.pendingWritesMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
         }
     }
 
@@ -248,7 +248,7 @@ package final class Admission: ServingPart {
             // A lock that was just taken may be one that some of them must not wait for.
             let isPartlyLocked: Bool = hasPartialLocks(replica, obstacles(in: replica))
             for item in held {
-                if isPartlyLocked || passesLock(item.request, replica) { dispatch(item) } else { queue.append(item, to: replica) }
+                if isPartlyLocked || passesLock(item.request) { dispatch(item) } else { queue.append(item, to: replica) }
             }
             if !held.isEmpty { noteBlocked(replica) }
         }

@@ -69,7 +69,7 @@ package final class BusyNotices: ServingPart {
 
     private func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
         let slot: Slot = held.request.slot
-        return !replica.isWide || lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
+        return lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
             ? lockTable.reservations(in: slot) : keyLocks.holders(against: held, replica)
     }
 
@@ -95,8 +95,6 @@ package final class BusyNotices: ServingPart {
 
     /// - Returns: whether the coordinator was told.
     private func tellToWait(for request: ForwardedRequest, at origin: Origin) -> Bool {
-        // A relocation has locked other shards, which must not wait as long.
-        if case .relocation = request.operation { return false }
         guard origin == .coordinator || replicator.peers[origin]?.isConnected == true else { return false }
         responder.respond(.running, to: request.number, at: origin)
         return true
@@ -111,7 +109,7 @@ package final class BusyNotices: ServingPart {
                 return nil
             }
             let homes: [Slot] = admission.homes(of: held.request, in: replica, awaited: held.awaited)
-            let isKeptOut: Bool = !replica.isWide || homes.contains(where: script.homes.contains)
+            let isKeptOut: Bool = homes.contains(where: script.homes.contains)
             return isKeptOut && held.request.request != script.request.request ? .busy(Outcome.busyScript) : nil
         }
     }

@@ -19,7 +19,7 @@ struct Claim {
     let isWrite: Bool
 }
 
-/// Decides who waits for the keys that transactions across slots have locked in a wide shard (docs/design/cross-slot.md#key-locks).
+/// Decides who waits for the keys that transactions across slots have locked (docs/design/cross-slot.md#key-locks).
 ///
 /// Invariants: while a transaction holds a key, nobody else changes it or its pages, and nobody reads it unless the lock is shared.
 /// A transaction waits only for older or prepared ones, and other work holds nothing while it waits. So there is no deadlock.
@@ -37,8 +37,7 @@ final class KeyLocks: ServingPart {
         guard lockTable.mayBlock(request.slot, replica), !has(.servePastKeyLocks),
             let claim = awaited ?? claim(of: request, replica)
         else { return false }
-        // A relocation counts as older than any transaction, which may be waiting for a slot that it has locked.
-        return !endAll(holders(against: claim, replica), if: { request.operation.isStep || $0.since > since }, replica)
+        return !endAll(holders(against: claim, replica), if: { $0.since > since }, replica)
     }
 
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
@@ -154,7 +153,7 @@ final class KeyLocks: ServingPart {
         case .get, .write: claim([request.key])
         case .batch(let items): claim(items.map(\.key))
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): claim(keys)
-        case .query, .procedure, .relocation, .crossSlot, .mirror: nil
+        case .query, .procedure, .lock, .crossSlot, .mirror: nil
         }
     }
 
@@ -189,7 +188,7 @@ extension Operation {
     /// True if it needs all keys of its slot, present or missing.
     var claimsSlot: Bool {
         switch self {
-        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes), .relocation(.lock): true
+        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes): true
         case .crossSlot(.fetch(let fetch)): fetch.claimsSlot
         default: false
         }

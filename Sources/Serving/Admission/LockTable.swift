@@ -4,7 +4,7 @@ import TorcReplication
 /// Says what holds each slot in the shards that this node leads: a long command, a stored `SlotLock`, or reservations.
 ///
 /// A long command and a stored lock hold their slot. In a ring of one shard they are at a database's home slot (`Database.home`)
-/// instead, and hold that database, or some keys in it (`HeldKeys`). A reservation holds keys (`KeyLocks`), or its slot if the shard is not wide.
+/// instead, and hold that database, or some keys in it (`HeldKeys`). A reservation holds keys (`KeyLocks`).
 ///
 /// Invariant: a row ends with its leadership. The next leader finds the stored locks in the shard itself.
 package final class LockTable {
@@ -13,8 +13,6 @@ package final class LockTable {
         var reservations: [Reservation] = []
         /// The latest write of a `SlotLock`, or of effects that are staged under it. No tally counts that while it is pending.
         var lockedAt: Version = .zero
-        /// The latest write that has applied a transaction's intent and removed its lock.
-        var unlockedAt: Version = .zero
     }
 
     private static let databaseSlots: [Slot] = Database.allInOneSlot.compactMap(\.slot)
@@ -23,7 +21,7 @@ package final class LockTable {
     private var rows: [Row] = []
     /// In a ring of one shard, the home slots that may have a lock.
     private var homes: [Slot] = []
-    /// The other slots of wide shards that may have a lock of any kind.
+    /// The other slots that may have a lock of any kind.
     private var held: SlotSet = SlotSet()
 
     /// Where the database's lock is, for work in `slot`.
@@ -33,7 +31,6 @@ package final class LockTable {
 
     func longCommand(at slot: Slot) -> LongCommand? { rows.isEmpty ? nil : rows[slot.index].longCommand }
     func reservations(in slot: Slot) -> [Reservation] { rows.isEmpty ? [] : rows[slot.index].reservations }
-    package func lastUnlock(at slot: Slot) -> Version { rows.isEmpty ? .zero : rows[slot.index].unlockedAt }
     func lastLock(at slot: Slot) -> Version { rows.isEmpty ? .zero : rows[slot.index].lockedAt }
 
     func isLocked(at slot: Slot, _ replica: Replica) -> Bool { !obstacles(at: slot, replica).isEmpty }
@@ -46,12 +43,11 @@ package final class LockTable {
     @inline(__always)
     var mayHoldDatabases: Bool { !homes.isEmpty }
 
-    /// The slots of a wide shard for which `mayBlock`.
+    /// The shard's slots for which `mayBlock`.
     func heldSlots(of replica: Replica) -> SlotSet { held.isEmpty ? held : held.intersection(replica.slots) }
 
     /// The locks that concern the shard as a whole.
     func obstacles(in replica: Replica) -> Obstacles {
-        guard replica.isWide else { return obstacles(at: replica.firstSlot, replica) }
         guard replica.spansRing, !homes.isEmpty || replica.tally.spaces.locks > 0 else { return Obstacles() }
         return lockedSlots(of: replica).reduce(Obstacles()) { $0 + obstacles(at: $1, replica) }
     }
@@ -59,15 +55,12 @@ package final class LockTable {
     /// Key locks are not among them.
     func obstacles(at slot: Slot, _ replica: Replica) -> Obstacles {
         var found: Obstacles = hasStoredLock(at: slot, replica) ? .storedLock : Obstacles()
-        guard !rows.isEmpty else { return found }
-        if !replica.isWide, !rows[slot.index].reservations.isEmpty { found.formUnion(.reservation) }
         if let command = longCommand(at: slot) { found.formUnion(command.obstacle) }
         return found
     }
 
     /// The shard's slots for which `isLocked`.
     func lockedSlots(of replica: Replica) -> [Slot] {
-        guard replica.isWide else { return isLocked(at: replica.firstSlot, replica) ? [replica.firstSlot] : [] }
         guard replica.spansRing else { return heldSlots(of: replica).filter { isLocked(at: $0, replica) } }
         homes.removeAll { !isLocked(at: $0, replica) }
         guard replica.tally.spaces.locks > homes.reduce(0, { $0 &+ replica.tally(of: $1).spaces.locks }) else { return homes }
@@ -77,14 +70,7 @@ package final class LockTable {
     }
 
     func hasStoredLock(at slot: Slot, _ replica: Replica) -> Bool {
-        let lockedAt: Version = lastLock(at: slot)
-        guard replica.tally(of: slot).spaces.locks > 0 || lockedAt > replica.log.commit else { return false }
-        // The write that applies an intent is like any other pending write, so later requests need not wait for its commit.
-        guard !replica.isWide, case let unlockedAt = lastUnlock(at: slot), unlockedAt > max(lockedAt, replica.log.commit) else {
-            return true
-        }
-        // A write that has met a corrupt entry was computed, but not appended.
-        return replica.lastPending(of: SlotLock.name(in: slot), in: slot)?.version != unlockedAt
+        replica.tally(of: slot).spaces.locks > 0 || lastLock(at: slot) > replica.log.commit
     }
 
     // MARK: Changing
@@ -97,14 +83,14 @@ package final class LockTable {
     func add(_ reservation: Reservation, _ replica: Replica) {
         reservation.forEachSlot { slot in
             update(slot, replica) { if $0.reservations.last !== reservation { $0.reservations.append(reservation) } }
-            if replica.isWide { held.insert(slot) } else { replica.unsettle() }
+            held.insert(slot)
         }
     }
 
     func remove(_ reservation: Reservation, _ replica: Replica) {
         reservation.forEachSlot { slot in
             update(slot, replica) { $0.reservations.removeAll { $0 === reservation } }
-            if replica.isWide { releaseIfFree(slot, replica) } else { replica.unsettle() }
+            releaseIfFree(slot, replica)
         }
     }
 
@@ -116,12 +102,10 @@ package final class LockTable {
     /// Turns off the paths that check for no lock.
     func noteLocked(_ slot: Slot, _ replica: Replica) {
         guard replica.leadership != nil else { return }
-        if replica.isWide, !replica.spansRing { return held.insert(slot) }
-        if replica.isWide, !homes.contains(slot) { homes.append(slot) }
+        if replica.isPartial { return held.insert(slot) }
+        if !homes.contains(slot) { homes.append(slot) }
         replica.unsettle()
     }
-
-    func noteUnlock(at version: Version, in slot: Slot, _ replica: Replica) { update(slot, replica) { $0.unlockedAt = version } }
 
     private func releaseIfFree(_ slot: Slot, _ replica: Replica) {
         if reservations(in: slot).isEmpty, replica.spansRing || !isLocked(at: slot, replica) { held.remove(slot) }

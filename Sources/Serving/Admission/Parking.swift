@@ -91,7 +91,7 @@ package final class Parking: ServingPart {
         // These change the state of a lock as they are computed.
         let isStep: Bool =
             switch item.request.operation {
-            case .relocation: true
+            case .lock: true
             case .crossSlot(.bundle(.prepare(let part, _, _))): part.commands.isEmpty
             case .crossSlot(let step): step.isWrite
             default: false
@@ -142,7 +142,7 @@ package final class Parking: ServingPart {
             return (executor.runner?.declaredKeys(of: procedure, in: service.layout) ?? []).map { key, database in
                 RecordKey(slot: replica.spansRing ? database.slot(of: key) : request.slot, name: database.name(of: key))
             }.filter { replica.holds($0.slot) }
-        case .procedure, .query, .batch, .relocation, .crossSlot, .mirror: return []
+        case .procedure, .query, .batch, .lock, .crossSlot, .mirror: return []
         }
     }
 

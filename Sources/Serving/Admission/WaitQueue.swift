@@ -60,7 +60,7 @@ final class WaitQueue {
         /// Orders the lines by their creation.
         fileprivate let number: UInt64
         fileprivate(set) var requests: Deque<HeldRequest> = Deque()
-        /// The number of requests of each sender, in a wide shard.
+        /// The number of requests of each sender. Nil in a parked line.
         fileprivate var senders: [Sender: Int]?
         fileprivate var isPartial: Bool = false
         fileprivate var spanCount: Int = 0
@@ -115,7 +115,7 @@ final class WaitQueue {
         let key: Key = isParked ? Key(replica.shard, held.request.lane, of: held.origin) : Key(replica.shard)
         let line: Line = lines[key] ?? Line(key, number: createdCount)
         if line.requests.isEmpty { (lines[key], createdCount) = (line, createdCount + 1) }
-        if replica.isWide, !isParked, line.senders == nil { (line.senders, line.isPartial) = ([:], replica.isPartial) }
+        if !isParked, line.senders == nil { (line.senders, line.isPartial) = ([:], replica.isPartial) }
         line.requests.append(held)
         count(held, in: line, by: 1)
         if isParked {

@@ -22,8 +22,6 @@ final class BackupCuts: ServingPart {
         super.init(replicator)
     }
 
-    func hasSnapshot(of slot: Slot) -> Bool { cuts.hasSnapshot(of: slot) }
-
     private static let markPatience: Duration = .milliseconds(500)
     private static let cutRenewalInterval: Duration = .seconds(1)
     /// A cut further ahead of the ring's time is ignored. It cannot be this ring's, and would force later cuts above it.
@@ -173,13 +171,6 @@ final class BackupCuts: ServingPart {
             }
             for replica in new where replica.heldEpoch == replica.epoch { known.shards[replica.shard] = whole }
         }
-    }
-
-    /// A relocation's slots agree on no cut number, so each marks itself at the lock and again at the commit. A cut that one
-    /// leader knows at the lock is known to all at the commit, so the relocation comes after it. A cut that opens in between has
-    /// no such order.
-    func markRelocation(in draft: Draft, _ replica: Replica, isCommit: Bool) {
-        raise(CutMark(number: latestCut, forbidsSnapshot: isCommit), in: draft, replica)
     }
 
     /// Whether the request reads a shard at a cut with which that is not marked yet.

@@ -67,6 +67,4 @@ struct Cuts {
         }
     }
 
-    /// Ignores the snapshots of closed cuts, which the next tick frees.
-    func hasSnapshot(of slot: Slot) -> Bool { isAnyOpen && known.contains { !$0.cut.isClosed && $0.snapshots[slot] != nil } }
 }

@@ -19,7 +19,7 @@ final class FeedClock: ServingPart {
     private var periodMilliseconds: UInt64 { service.isOneShard ? 250 : 500 }
 
     func onTick() {
-        let led: [Replica] = replicator.configurations.wideShards.map { replica($0.shard) }.filter { $0.leadership != nil }
+        let led: [Replica] = replicator.configuredReplicas.filter { $0.leadership != nil }
         if now >= nextHoldAt, led.contains(where: { reservations.all(in: $0).contains { $0.isLong && $0.isPrepared } }) {
             nextHoldAt = now + Self.holdSpan / 4
             hold()
@@ -43,7 +43,7 @@ final class FeedClock: ServingPart {
     /// A shard with prepared transactions is marked by the next one, or at a later tick. One that a backup has locked is marked by
     /// that backup.
     func mark(_ replica: Replica) {
-        guard replica.isWide, service.parameters.standby != .yes, failure == nil, admission.isClear(replica, .forUnlocking),
+        guard service.parameters.standby != .yes, failure == nil, admission.isClear(replica, .forUnlocking),
             replicator.hasRoom(replica),
             case let number = backupCuts.latestCut, backupCuts.latestMark(of: replica) < number, !admission.isStuck(replica),
             !backupCuts.hasUnresolvedLocks(replica) || has(.markFeedAmidLocks),

@@ -46,7 +46,7 @@ package final class FeedSource: ServingPart {
             reply.answers.append(answer)
         }
         guard positions.isEmpty else { return reply }
-        reply.shards = replicator.configurations.wideShards.map { replica($0.shard) }.map {
+        reply.shards = replicator.configuredReplicas.map {
             FeedPosition(in: $0.feedLog, at: $0.holding == .whole ? $0.log.commit : FeedReply.notHeld)
         }
         return reply
@@ -81,7 +81,7 @@ package final class FeedSource: ServingPart {
         resumedUntil = now + lease
         keepEntries()
         backlog?.followers.expectUnknown(now: now)
-        for replica in replicator.configurations.wideShards.map({ replica($0.shard) }) {
+        for replica in replicator.configuredReplicas {
             var previous: Version = replica.log.start
             for entry in replica.log.entries(after: previous) where entry.version <= replica.log.commit {
                 willApply(entry, after: exchange(&previous, with: entry.version), in: replica)
@@ -96,14 +96,13 @@ package final class FeedSource: ServingPart {
             followers: FeedFollowers(forgettingAfter: FeedBacklog.burstSpan, trustsAny: has(.dropAtAnyBookmark)))
     }
 
-    /// Earlier releases, which would not understand the message, are in no ring that has wide shards.
     func announce(to node: NodeID) {
-        guard now < followedUntil, !replicator.configurations.wideShards.isEmpty else { return }
+        guard now < followedUntil else { return }
         send(.feed(.followed(milliseconds: UInt32(clamping: followedUntil.since(now).wholeMilliseconds))), to: node)
     }
 
     private func announceBookmarks(of backlog: FeedBacklog) {
-        guard now >= announceBookmarksAt, !replicator.configurations.wideShards.isEmpty, !has(.keepBookmarksSecret) else {
+        guard now >= announceBookmarksAt, !has(.keepBookmarksSecret) else {
             return
         }
         announceBookmarksAt = now + Self.bookmarkPeriod
@@ -133,7 +132,7 @@ package final class FeedSource: ServingPart {
     func onResume(of replica: Replica) { if isFollowed { clock.mark(replica) } }
 
     func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {
-        guard let backlog, replica.isWide, replica.holding == .whole else { return }
+        guard let backlog, replica.holding == .whole else { return }
         backlog.add(entry.logged, after: previous, in: replica.feedLog, now: now)
     }
 

@@ -30,12 +30,12 @@ final class Mirror: ServingPart {
         case .procedure(let procedure): procedure.isOfReadOnlyClient ? nil : .busy(Self.reason)
         // A transaction aborts on this outcome. The steps that end one go ahead.
         case .crossSlot(.prepare), .crossSlot(.decide), .crossSlot(.bundle(.prepare)): .full(Self.reason)
-        case .get, .query, .relocation, .crossSlot, .mirror: nil
+        case .get, .query, .lock, .crossSlot, .mirror: nil
         }
     }
 
     private func accepts(_ write: MirrorWrite, _ replica: Replica) -> Bool {
-        service.parameters.standby == .yes && replica.isWide && (write.epoch == replica.epoch || has(.mirrorInAnyEpoch))
+        service.parameters.standby == .yes && (write.epoch == replica.epoch || has(.mirrorInAnyEpoch))
             && (write.serial >= serials[replica.shard] ?? 0 || has(.mirrorOldSerials))
             && write.changes.allSatisfy { replica.holds($0.slot) }
             && write.flushed.allSatisfy { $0.slot.map(replica.holds) != false }

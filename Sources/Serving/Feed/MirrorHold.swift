@@ -47,7 +47,7 @@ final class MirrorHold: ServingPart {
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): keys.contains(where: isKey)
         case .query(.names(let space, _, _, _)): space != .scripts
         case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)), .crossSlot(.fetch): true
-        case .query, .write, .batch, .relocation, .crossSlot, .mirror: false
+        case .query, .write, .batch, .lock, .crossSlot, .mirror: false
         }
     }
 

@@ -3,7 +3,7 @@ import TorcModel
 
 /// Chooses the slots that are checked for abandoned locks, and keeps the time at which each lock was last heard of.
 ///
-/// A SWAPDB or a large MSET locks thousands of slots. To read them all in every check would leave the command too little time to
+/// A large MSET locks thousands of slots. To read them all in every check would leave the command too little time to
 /// finish. So a slot whose locks only wait for their homes *rests*, and the resting slots take turns.
 ///
 /// Invariant: a watched slot is either due in the next check or resting, and each resting slot gets its turn.

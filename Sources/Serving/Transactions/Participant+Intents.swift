@@ -29,7 +29,7 @@ extension Participant {
 
     /// Staged effects need the slot's one `SlotLock`. In a ring of one shard that would stand for a database.
     private func mayStage(_ ticket: Version, in slot: Slot, _ replica: Replica) -> Bool {
-        !replica.isWide || reservations.reservation(ticket, in: slot) == nil
+        reservations.reservation(ticket, in: slot) == nil
             || !replica.spansRing && !lockTable.isLocked(at: slot, replica)
     }
 
@@ -69,7 +69,7 @@ extension Participant {
         backupCuts.raise(CutMark(number: effects.cut), in: draft, replica)
         let held: Reservation? = reservations.holder(id.version, in: id.slot)
         if isFirst {
-            var lock: SlotLock = SlotLock(id, home: home, for: nil)
+            var lock: SlotLock = SlotLock(id, home: home)
             lock.intent = effects.isStaged ? .staged : .changes(effects.changes)
             slotLocks.put(lock, in: draft, of: replica)
             held?.onPrepared()
@@ -86,7 +86,7 @@ extension Participant {
     ) -> Bool {
         if effects.isStaged {
             guard let lock = slotLocks.openLock(id, replica) else { return false }
-            _ = slotLocks.end(lock, as: .committed, replica, draft)
+            slotLocks.end(lock, as: .committed, replica, draft)
         } else {
             for change in effects.changes { draft.make(change) }
             draft.events? += events(of: effects, in: id.slot)
@@ -101,22 +101,4 @@ extension Participant {
         effects.events.map { NameEvent(kind: $0.kind, name: $0.name, slot: slot) }
     }
 
-    /// Commits or aborts the lock of a transaction.
-    /// - Returns: true if this write removes the lock. Staged effects are resolved later, like those of a long command.
-    func end(_ intent: SlotLock.Intent, of lock: SlotLock, _ replica: Replica, _ draft: Draft) -> Bool {
-        let slot: Slot = lock.id.slot
-        let held: Reservation? = reservations.holder(lock.id.version, in: slot)
-        if lock.state == .committed { draft.events? += held?.events ?? [] }
-        reservations.end(held, replica)
-        guard case .changes(let changes) = intent else {
-            draft.put(SlotLock.name(in: slot)) { $0.write(lock) }
-            slotLocks.noteEnding(in: slot)
-            return false
-        }
-        if lock.state == .committed { for change in changes { draft.make(change) } }
-        draft.make(LogEntry.KeyedChange(key: replica.isWide ? lock.id.nameOfIntent : SlotLock.name(in: slot), change: .delete))
-        lockTable.noteUnlock(at: draft.version, in: slot, replica)
-        slotLocks.noteUnlocked(slot, replica)
-        return true
-    }
 }

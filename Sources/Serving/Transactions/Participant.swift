@@ -42,8 +42,8 @@ final class Participant: ServingPart {
         guard Operation.crossSlot(.fetch(fetch)).isOf(slot) else { return .refused(.otherSlot) }
         let known: Reservation? = fetch.ticket.flatMap { reservations.reservation($0, in: slot) }
         guard fetch.ticket == nil || known != nil else { return .refused(.interrupted) }
-        // Its coordinator does not know the shard yet, and would count that once for each of its slots.
-        if fetch.walk == .census(.zero), fetch.span == nil, replica.isWide { return .refused(.interrupted) }
+        // Database 0 is counted by shards, not by slots.
+        if fetch.walk == .census(.zero), fetch.span == nil { return .refused(.interrupted) }
         if let span = fetch.span, known == nil, let refusal = refusal(of: fetch, span, in: slot, replica) { return refusal }
         guard var answer = cold.attempt(if: isAttempt, { read(fetch, in: slot, of: replica) }) else { return nil }
         guard failure == nil else { return .unavailable(responder.failureReason) }
@@ -51,7 +51,7 @@ final class Participant: ServingPart {
         let held: Reservation = known ?? reservations.reserve(slot, of: replica, for: fetch, from: origin)
         held.isBrief = fetch.isBrief
         held.onFetch(runsScript: fetch.runsScript, at: now)
-        if replica.isWide, fetch.span == nil || fetch.isBrief || !has(.listUnlocked) {
+        if fetch.span == nil || fetch.isBrief || !has(.listUnlocked) {
             held.lock(fetch.lockedKeys(in: slot), isShared: fetch.isShared)
         }
         answer.ticket = held.ticket
@@ -60,7 +60,7 @@ final class Participant: ServingPart {
 
     /// The gate lets a brief span pass locks that would keep it waiting, since its transaction holds all other shards.
     private func refusal(of fetch: SlotFetch, _ span: SlotFetch.Span, in slot: Slot, _ replica: Replica) -> Outcome? {
-        guard replica.isWide, span.epoch == replica.epoch, slot == replica.firstSlot else { return .refused(.interrupted) }
+        guard span.epoch == replica.epoch, slot == replica.firstSlot else { return .refused(.interrupted) }
         let locked: Slot? =
             lockTable.lockedSlots(of: replica).first {
                 span.indices.contains($0.index) && !(fetch.isShared && isOnlyRead($0, replica))

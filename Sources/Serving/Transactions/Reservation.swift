@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What one cross-slot transaction holds in one slot: some keys in a wide shard, and otherwise the whole slot. A part of a parallel
+/// What one cross-slot transaction holds in one slot: some of its keys, or all. A part of a parallel
 /// commit has one reservation for all its slots, and so has a span. It is in memory only, and costs no write.
 ///
 ///     reserved ── prepare ──▶ prepared, under a `SlotLock` ── commit or abort ──▶ (gone)

@@ -48,7 +48,6 @@ package final class Reservations: ServingPart {
     func reserve(_ slot: Slot, of replica: Replica, for fetch: SlotFetch, from origin: Origin) -> Reservation {
         for known in lockTable.reservations(in: slot) where fetch.span == nil {
             if known.owner == fetch.owner, !known.isPrepared, known.otherSlots == nil { return known }
-            if !replica.isWide { lockTable.remove(known, replica) }
         }
         replicator.check(lockTable.longCommand(at: slot) == nil, "no reservation begins under a long command")
         let coordinator: NodeID = replicator.peers[origin]?.member?.node ?? me.node
@@ -100,13 +99,12 @@ package final class Reservations: ServingPart {
             slotLocks.noteUnlocked(slot, replica)
         }
         // The parts of parallel commits wait there.
-        if replica.isWide { slotLocks.noteUnlocked(replica.firstSlot, replica) }
+        slotLocks.noteUnlocked(replica.firstSlot, replica)
     }
 
     /// The reservations in all slots of the shard.
     func all(in replica: Replica) -> [Reservation] {
-        guard replica.isWide else { return lockTable.reservations(in: replica.firstSlot) }
-        return lockTable.heldSlots(of: replica).flatMap { slot in lockTable.reservations(in: slot).filter { $0.slot == slot } }
+        lockTable.heldSlots(of: replica).flatMap { slot in lockTable.reservations(in: slot).filter { $0.slot == slot } }
     }
 
     /// True if its coordinator was heard from recently.

@@ -4,11 +4,10 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// Takes, decides and removes the stored locks of relocations and transactions (docs/design/relocation.md).
+/// Takes, decides and removes the stored locks of transactions and long commands (docs/design/cross-slot.md).
 ///
 /// Invariants: from a lock's append to the commit of its removal, the leader admits only steps to its slot and does no upkeep there.
-/// The exception is a transaction's *intent* in a wide shard, which holds only its keys (`KeyLocks`).
-/// A lock leaves `open` once,
+/// The exception is a transaction's *intent*, which holds only its keys (`KeyLocks`). A lock leaves `open` once,
 /// and a step acts only through the open lock that it names. A corrupt lock or decision is never acted on, because the home may have
 /// committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ServingPart {
@@ -20,6 +19,7 @@ package final class SlotLocks: ServingPart {
     private(set) var isAnyFreed: Bool = false
     /// When `resolveLocks` is due; nil if it has no work.
     private(set) var nextStepAt: Instant?
+    private lazy var relocations: StoredRelocations = attached(StoredRelocations(replicator))
 
     /// The lock after all writes in the log. Also nil if it is corrupt (`hasCorruptEntry`).
     /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
@@ -41,7 +41,7 @@ package final class SlotLocks: ServingPart {
         if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == slot { return lock }
         if has(.abortCorruptLocks) {
             let id = SlotLock.ID(slot: slot, version: entry.version)
-            return SlotLock(id, home: id, for: .swap(.zero, .zero))
+            return SlotLock(id, home: id)
         }
         integrity.noteCorruptEntry(in: replica(slot))
         return nil
@@ -50,7 +50,7 @@ package final class SlotLocks: ServingPart {
     /// The open lock or intent with that id.
     func openLock(_ id: SlotLock.ID, _ replica: Replica) -> SlotLock? {
         let intent: SlotLock? =
-            replica.isWide && id.version.isTicket ? lock(named: id.nameOfIntent, in: id.slot, withChanges: true) : nil
+            id.version.isTicket ? lock(named: id.nameOfIntent, in: id.slot, withChanges: true) : nil
         return (intent ?? lock(at: id.slot, withChanges: true)).flatMap { $0.id == id && $0.state == .open ? $0 : nil }
     }
 
@@ -60,7 +60,7 @@ package final class SlotLocks: ServingPart {
         return lockTable.hasStoredLock(at: held.slot, replica(held.slot)) || keyspace.latestEntry(name, in: held.slot) != nil
     }
 
-    /// Enters the stored locks and intents of a wide shard into the `LockTable`. Call this before the shard serves or resumes.
+    /// Enters the stored locks and intents of the shard into the `LockTable`. Call this before the shard serves or resumes.
     func restoreLocks(of replica: Replica) {
         guard replica.leadership != nil, replica.isTrusted else { return }
         replica.forEachSlot { slot in
@@ -127,7 +127,7 @@ package final class SlotLocks: ServingPart {
                 isHome = true
                 if isAbandoned(home) { decision(home, others) }
             }
-            for held in lockTable.reservations(in: slot) where held.isPrepared && replica.isWide {
+            for held in lockTable.reservations(in: slot) where held.isPrepared {
                 let name: [UInt8] = SlotLock.ID(slot: slot, version: held.ticket).nameOfIntent
                 if let intent = lock(named: name, in: slot, withChanges: false), isAbandoned(intent.id) { onLock(intent) }
             }
@@ -173,16 +173,13 @@ package final class SlotLocks: ServingPart {
                 guard admission.isClear(replica, .forUnlocking) else {
                     continue
                 }
-                if let lock = lock(at: slot).flatMap(longCommands.settled), lock.state != .open {
-                    if lock.relocation == nil {
-                        longCommands.resolveEffects(under: lock, replica)
-                    } else {
-                        resolveRelocation(lock, replica, &budget)
-                    }
-                    guard failure == nil else { return }
-                } else if replica.isWide || replica.log.pendingCount == 0 {
-                    continue
+                guard let lock = lock(at: slot).flatMap(longCommands.settled), lock.state != .open else { continue }
+                if lock.relocation == nil {
+                    longCommands.resolveEffects(under: lock, replica)
+                } else {
+                    relocations.resolve(lock, replica, &budget)
                 }
+                guard failure == nil else { return }
             }
             noteEnding(in: slot)
         }
@@ -191,7 +188,7 @@ package final class SlotLocks: ServingPart {
 
     // MARK: Steps
 
-    func compute(_ step: RelocationStep, in slot: Slot, _ version: Version, _ replica: Replica) -> Computation {
+    func compute(_ step: LockStep, in slot: Slot, _ version: Version, _ replica: Replica) -> Computation {
         let draft = writeSets.begin(version, in: slot, of: replica).draft
         defer { draft.end() }
         let answer = apply(step, replica, draft) ?? .refused(.interrupted)
@@ -200,49 +197,44 @@ package final class SlotLocks: ServingPart {
     }
 
     /// - Returns: nil if the slot's lock is not the one that the step expects.
-    private func apply(_ step: RelocationStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
+    private func apply(_ step: LockStep, _ replica: Replica, _ draft: Draft) -> WriteAnswer? {
         let slot: Slot = draft.slot
         func id(_ version: Version) -> SlotLock.ID { SlotLock.ID(slot: slot, version: version) }
         switch step {
-        case .whole, .read, .ask: return nil
-        case .lock(let relocation, let home):
-            for held in lockTable.reservations(in: slot) where !held.isPrepared { reservations.end(held, replica) }
-            // A ring of one shard moves keys between databases by ordinary commands.
-            return replica.spansRing || lockTable.isLocked(at: slot, replica)
-                ? nil : lock(replica, for: relocation, home: home, draft)
-        case .stage(let version, let changes):
-            guard openLock(id(version), replica) != nil else { return nil }
-            for item in changes { if case .set = item.change { draft.make(item) } }
-            noteWrite(draft, replica)
-        case .commit(let version, let others):
-            guard let lock = openLock(id(version), replica) else { return has(.decideWithoutTheLock) ? .written() : nil }
-            recordDecision(of: lock.id, others: others, in: draft)
-            return .written(number: end(lock, as: .committed, replica, draft) ? 0 : 1)
+        case .ask: return nil
+        case .commit(let version):
+            guard let lock = openLock(id(version), replica) else { return nil }
+            end(lock, as: .committed, replica, draft)
         case .abort(let version):
             reservations.release(version, in: slot, replica)
             guard let lock = openLock(id(version), replica) else { return nil }
-            _ = end(lock, as: .aborted, replica, draft)
+            end(lock, as: .aborted, replica, draft)
         case .forget(let version): draft.remove(draft.entry(id(version).nameOfDecision))
         }
         return .written()
     }
 
-    private func lock(_ replica: Replica, for relocation: Relocation, home: SlotLock.ID?, _ draft: Draft) -> WriteAnswer {
-        switch relocation {
-        case .move(_, let target), .copy(_, let target, replaces: false):
-            if target.slot == draft.slot, draft.entry(target.name).isThere { return .conflict(.nothing) }
-        case .copy, .swap: break
+    /// Commits or aborts an open lock. An intent goes with this write, and staged effects are resolved by later ones.
+    func end(_ lock: SlotLock, as state: SlotLock.State, _ replica: Replica, _ draft: Draft) {
+        var lock: SlotLock = lock
+        lock.state = state
+        let slot: Slot = lock.id.slot
+        let held: Reservation? = reservations.holder(lock.id.version, in: slot)
+        if state == .committed { draft.events? += held?.events ?? [] }
+        reservations.end(held, replica)
+        guard case .changes(let changes) = lock.intent else {
+            draft.put(SlotLock.name(in: slot)) { $0.write(lock) }
+            return noteEnding(in: slot)
         }
-        guard let size = size(of: relocation.sources(in: draft.slot), replica, draft) else { return .conflict(.nothing) }
-        guard !integrity.hasCorruptEntry(replica) else { return .refused(.interrupted) }
-        let id = SlotLock.ID(slot: draft.slot, version: draft.version)
-        backupCuts.markRelocation(in: draft, replica, isCommit: false)
-        put(SlotLock(id, home: home ?? id, for: relocation), in: draft, of: replica)
-        return .written(number: Int64(clamping: size))
+        if state == .committed { for change in changes { draft.make(change) } }
+        // An intent from a data format before 18 may hold the whole slot.
+        let holdsSlot: Bool = self.lock(at: slot)?.id == lock.id
+        draft.make(LogEntry.KeyedChange(key: holdsSlot ? SlotLock.name(in: slot) : lock.id.nameOfIntent, change: .delete))
+        noteUnlocked(slot, replica)
     }
 
     func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
-        if replica.isWide, case .changes = lock.intent {
+        if case .changes = lock.intent {
             draft.put(lock.id.nameOfIntent) { $0.write(lock) }
         } else {
             draft.put(SlotLock.name(in: draft.slot)) { $0.write(lock) }
@@ -251,67 +243,19 @@ package final class SlotLocks: ServingPart {
         watch.wake(draft.slot)
     }
 
-    /// A wide shard always has pending writes, so those under a slot's lock are tracked by themselves.
-    func noteWrite(_ draft: Draft, _ replica: Replica) {
-        if replica.isWide { lockTable.noteLock(draft.version, at: draft.slot, replica) }
-    }
-
-    /// Whether the table has every write to a locked slot, as a walk needs.
-    func isSettled(_ slot: Slot, _ replica: Replica) -> Bool {
-        replica.isWide ? lockTable.lastLock(at: slot) <= replica.log.commit : replica.log.pendingCount == 0
-    }
-
     func recordDecision(of home: SlotLock.ID, others: [SlotLock.ID], in draft: Draft) {
         if !others.isEmpty, !has(.forgetDecisions) { draft.put(home.nameOfDecision) { $0.write(others) } }
     }
 
-    /// The approximate size; 0 only if there is no data. Nil if the single source key does not exist.
-    private func size(of sources: [NameRange], _ replica: Replica, _ draft: Draft) -> UInt64? {
-        let perKey = UInt64(Limits.relocationBytesPerKey)
-        let tally: Tally = replica.tally(of: draft.slot)
-        // The pending writes of a wide shard are mostly for other slots.
-        let pending: Int = replica.isWide ? min(replica.log.pendingCount, 1) : replica.log.pendingCount
-        var keys: UInt64 = 0
-        for source in sources {
-            if case .name(let name) = source, case let entry = draft.entry(name) {
-                return entry.isThere ? max(perKey, UInt64(entry.bytes.count), entry.head?.pageBytes ?? 0) : nil
-            }
-            keys &+=
-                UInt64(pending)
-                &+ (source == .space(nil)
-                    ? tally.keysOfZero : keyspace.unflushedKeys(of: Database(in: draft.slot), in: draft.slot))
-        }
-        let flushedBytes: UInt64 = min(
-            keyspace.latestFlush(of: Database(in: draft.slot), in: draft.slot)?.bytes ?? 0, tally.bytes)
-        return keys == 0 ? 0 : max(keys &* perKey, tally.bytes - flushedBytes)
-    }
-
-    /// Reads the table only, since pending writes may never commit.
-    func read(_ step: RelocationStep, in slot: Slot, of replica: Replica) -> Outcome {
-        let answer: SlotAnswer
-        switch step {
-        case .read(let version, let range, let after) where openLock(SlotLock.ID(slot: slot, version: version), replica) != nil:
-            var (entries, budget) = (EntryRun(), WalkBudget(service.settings))
-            let verifies = integrity.verifiesData(of: replica) && !has(.relocateCorruptEntries)
-            let next = keyspace.walk(range, after: after, in: slot, &budget) {
-                if !verifies || integrity.verify($0.key, in: slot) { entries.append($0) }
-            }
-            // If the walk met only flushed keys, the piece has no last entry to say where it ended.
-            answer = .piece(
-                SlotPiece(
-                    slot: slot, kind: entries.isEmpty && next != nil ? .nextNewer : .next, isLast: next == nil,
-                    version: version, entries: entries, kept: KeptEntries(through: entries.isEmpty ? next : nil)))
-        case .ask(let version, let isDriver):
-            let id = SlotLock.ID(slot: slot, version: version)
-            if isDriver { watch.renew(id, at: now) }
-            answer = .count(standing(of: id, replica).rawValue)
-        default: answer = .piece(nil)
-        }
+    /// Says how the lock stands. Reads the table only, since pending writes may never commit.
+    func answer(about id: SlotLock.ID, isDriver: Bool, _ replica: Replica) -> Outcome {
+        if isDriver { watch.renew(id, at: now) }
+        let standing: LockStep.Standing = standing(of: id, replica)
         guard !integrity.hasCorruptEntry(replica) else { return integrity.corruption(in: replica) }
-        return failure == nil ? .answer(answer) : .unavailable(responder.failureReason)
+        return failure == nil ? .answer(.count(standing.rawValue)) : .unavailable(responder.failureReason)
     }
 
-    private func standing(of id: SlotLock.ID, _ replica: Replica) -> RelocationStep.Standing {
+    private func standing(of id: SlotLock.ID, _ replica: Replica) -> LockStep.Standing {
         // A reservation may still be decided, and its decision may have entered the log since the question came.
         if id.version.isTicket, !has(.hideReservations),
             reservations.holder(id.version, in: id.slot) != nil

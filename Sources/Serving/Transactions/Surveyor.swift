@@ -14,7 +14,7 @@ final class Surveyor: ServingPart {
         let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
         defer { view.draft.end() }
         // A command stays in its slot unless the shard has all of them. A span reads as if it had.
-        if fetch.span != nil { view.draft.widen(to: replica.slots, spansRing: true) }
+        if fetch.span != nil { view.draft.setSlots(replica.slots, spansRing: true) }
         switch walk {
         case .pages(let id): addPages(of: id, after: fetch.after, on: view, to: &answer)
         case .keys(let prefix):

@@ -71,13 +71,13 @@ final class FlushCollector: ServingPart {
         guard marker.hides(name, entry, in: slot) else { return false }
         marker.forget(name, entry)
         let subject: Subject = Subject(database: database, home: database.home(in: replica.shard))
-        _ = append(removal(of: name, entry.content.head, in: slot, replica), leaving: marker, of: subject)
+        _ = append(removal(of: name, entry.content.head, in: slot), leaving: marker, of: subject)
         return true
     }
 
-    private func removal(of name: [UInt8], _ head: CollectionHead?, in slot: Slot, _ replica: Replica) -> [LogEntry.KeyedChange] {
+    private func removal(of name: [UInt8], _ head: CollectionHead?, in slot: Slot) -> [LogEntry.KeyedChange] {
         [LogEntry.KeyedChange].removal(of: name, head, in: slot).map {
-            LogEntry.KeyedChange(key: $0.key, change: $0.change, slot: replica.label(of: slot))
+            LogEntry.KeyedChange(key: $0.key, change: $0.change, slot: slot)
         }
     }
 
@@ -95,7 +95,7 @@ final class FlushCollector: ServingPart {
             walk.after = addRemovals(after: walk.after, in: walk.slot, &marker, to: &changes, work: &left)
             guard walk.after == nil else { continue }
             left -= Self.workPerSlot
-            if marker.isOfZero, let next = replica.wide?.occupied.first(from: walk.slot.index + 1) {
+            if marker.isOfZero, let next = replica.occupiedSlots.first(from: walk.slot.index + 1) {
                 walk.slot = next
             } else {
                 isLast = true
@@ -131,7 +131,7 @@ final class FlushCollector: ServingPart {
             guard !verifies || integrity.verify(view.key, in: slot) else { return false }
             let head: CollectionHead? = view.isCollection ? CollectionHead(view.value) : nil
             marker.forget(bytes: view.key.count + view.value.count, head: head, expires: view.expiry != nil)
-            changes += removal(of: Array(view.key), head, in: slot, replica)
+            changes += removal(of: Array(view.key), head, in: slot)
             left -= isInMemory ? Self.workPerRemoval : Self.workPerColdRemoval
             left -= (view.key.count + view.value.count) / Self.bytesPerWork
             return left > 0 && changes.count < service.settings.flushedKeysPerWriteMax

@@ -11,7 +11,7 @@ final class LookUps {
     static let threads: Int = 8
     private static let namesPerRound = 32
     /// Twice the writes that a slot may have under way. Beyond, the loop reads by itself, and so takes no more meanwhile.
-    private static let namesMax: Int = 2 * Limits.pendingWritesPerSlotMax
+    private static let namesMax: Int = 16_384
 
     private let database: RocksDatabase
     private let onRead: (@Sendable () -> Void)?

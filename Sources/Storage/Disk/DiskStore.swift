@@ -22,7 +22,7 @@ package final class DiskStore: Store {
     /// format 11 no patches and no references to log entries, format 13 no paged strings and no padding in the log,
     /// format 14 no shared log entries and no tallies of slots, format 15 no compact changes and no request ids by reference,
     /// format 16 no votes.
-    static let format: UInt32 = 17
+    static let format: UInt32 = 18
     static let formatOfFirstLog: UInt32 = 4
     static let oldestFormat: UInt32 = 3
 

@@ -185,7 +185,7 @@ final class HandOverTests: XCTestCase {
         let replica = replicator.replica(slot)
         let source = try XCTUnwrap(replica.configuration).primary
         let present = try XCTUnwrap(replica.configuration)
-        let next = Configuration(epoch: present.epoch + 1, members: present.members, base: replica.log.position)
+        let next = present.successor(members: present.members, base: replica.log.position)
         for hasAccepted in [false, true] {
             replica.forgetSuccession()
             if hasAccepted { replica.acceptor.accept(Acceptance(ballot: Ballot(round: 1, proposer: source), value: next)) }

@@ -5,15 +5,12 @@ import XCTest
 @testable import TorcReplication
 
 final class ReopeningTests: XCTestCase {
-    func test_restart_ofManySlots_opensThemAndLooksInATickOnlyAtThoseWhoseTurnItIs() throws {
+    func test_start_ofManyShards_opensThemAndLooksInATickOnlyAtThoseWhoseTurnItIs() throws {
         let slots = Array(Slot.all.prefix(4_000))
-        var settings = TestNodes.settings(1, replicas: 1)
-        settings.slots = slots
-        let nodes = TestNodes()
-        let first = nodes.found(settings, slots: slots)
-        XCTAssertTrue(nodes.run(until: { first.node?.replicator.census.counts.open == slots.count }))
-        let again = try nodes.restart(first)
-        let replicator = try XCTUnwrap(again.node?.replicator)
+        let ring = OldFolders(count: 1, slots: slots)
+        let nodes = ring.nodes
+        try ring.start()
+        let replicator = try XCTUnwrap(nodes.hosts[0].node?.replicator)
         let few = replicator.settings.proposalsMax + replicator.settings.startsPerTurnMax
         XCTAssertTrue(
             nodes.run(until: { replicator.paxos.waiting.count > 5 * few && replicator.agenda.watched.count <= few }),

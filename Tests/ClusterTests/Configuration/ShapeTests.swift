@@ -3,6 +3,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcMembership
 @testable import TorcCoordination
 @testable import TorcReplication
 @testable import TorcServing
@@ -12,8 +13,20 @@ final class ShapeTests: XCTestCase {
     private var ring = ShapeTests.makeRing()
     private let slots = [DatabaseRing.one, DatabaseRing.two].map { $0.slot(of: []) }
 
+    /// A weight with which three nodes under `always` give the two slots different leaders.
+    private static let dividingWeight: UInt16? = (1...20).first { weight in
+        let records = (1...3).map {
+            RingRecord(
+                member: TestNodes.settings($0).member, address: TestNodes.settings($0).address, zone: "", weight: weight,
+                incarnation: 1, status: .active)
+        }
+        return Targets(ring: Ring(records), replicas: 3).divides(
+            SlotSet([DatabaseRing.one, DatabaseRing.two].map { $0.slot(of: []) }))
+    }
+
     private static func makeRing(_ defect: Defect? = nil, _ layout: DatabaseLayout = .auto) -> DatabaseRing {
         DatabaseRing {
+            if layout == .always, let dividingWeight { $0.weight = dividingWeight }
             ($0.layout, $0.evictAfter) = (layout, .seconds(600))
             ($0.replication.mergeAfter, $0.serving.flushedKeysPerWriteMax) = (.seconds(1), 1)
             #if DEFECTS
@@ -104,8 +117,8 @@ final class ShapeTests: XCTestCase {
         settle(at: 1)
     }
 
-    func test_ringWithAShardForEachSlot_thatTurnsToAuto_becomesOneShard() throws {
-        ring = Self.makeRing(nil, .sharded)
+    func test_ringWithShardingAlways_thatTurnsToAuto_becomesOneShard() throws {
+        ring = Self.makeRing(nil, .always)
         run("mset {db1}a 1 {db2}b 1; pexpire {db2}b 20000")
         let away = ring.followers[1]
         XCTAssertEqual(shardCounts, [2])
@@ -116,12 +129,11 @@ final class ShapeTests: XCTestCase {
         ring.nodes.run(for: .seconds(30))
         XCTAssertEqual(slots.map { back.node?.replicator.tally(of: $0).keysOfZero }, [1, 0], "the second key has expired")
         XCTAssertEqual(shardCounts, [1])
-        grow()
         XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 2 $-1")
     }
 
     func test_retry_acrossTheTurnToAuto_takesEffectOnce() {
-        ring = Self.makeRing(nil, .sharded)
+        ring = Self.makeRing(nil, .always)
         func send(isRetry: Bool) {
             let name = ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: 1), isRetry: isRetry)
             let host = ring.leader
@@ -129,6 +141,7 @@ final class ShapeTests: XCTestCase {
             ring.nodes.run(until: { host.answers[token] != nil })
         }
         send(isRetry: false)
+        XCTAssertEqual(shardCounts, [2])
         turnToAuto()
         send(isRetry: true)
         XCTAssertEqual(run("get {db1}a"), "1")

@@ -1,5 +1,4 @@
 import TorcModel
-import TorcTestShards
 import XCTest
 
 @testable import TorcCluster
@@ -42,10 +41,10 @@ final class TakeoverTests: XCTestCase {
         nodes.kill(primary)
         _ = nodes.submit(other, .get, key)
         XCTAssertTrue(
-            other.messages.contains { $0.message == .awaited([slot.shard]) && $0.to == backup.id },
+            other.messages.contains { $0.message == .awaited([nodes.shard(of: slot)]) && $0.to == backup.id },
             "\(other.messages)")
-        nodes.turn(backup) { $0.onMessage(.awaited([slot.shard]), from: other.id) }
-        XCTAssertTrue(backup.node?.replicator.failover.awaited.contains(slot.shard) == true)
+        nodes.turn(backup) { $0.onMessage(.awaited([nodes.shard(of: slot)]), from: other.id) }
+        XCTAssertTrue(backup.node?.replicator.failover.awaited.contains(nodes.shard(of: slot)) == true)
         XCTAssertTrue(nodes.run(until: { backup.node?.replicator.failover.awaited.isEmpty == true }, within: .seconds(3)))
         XCTAssertEqual(backup.node?.replicator.configuration(of: slot)?.primary, backup.settings.member)
     }
@@ -54,7 +53,9 @@ final class TakeoverTests: XCTestCase {
         let hosts = nodes.makeRing(3)
         let key = TestNodes.keys[0]
         let (_, backup, other) = try primaryAndBackups(of: Slot(key: key), hosts)
-        let isTold = { other.messages.contains { $0.message == .awaited([Slot(key: key).shard]) && $0.to == backup.id } }
+        let isTold = {
+            other.messages.contains { $0.message == .awaited([self.nodes.shard(of: Slot(key: key))]) && $0.to == backup.id }
+        }
         _ = nodes.submit(other, .get, key)
         XCTAssertFalse(isTold())
         for _ in 0..<5 {

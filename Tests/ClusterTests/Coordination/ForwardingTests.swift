@@ -51,7 +51,7 @@ final class ForwardingTests: XCTestCase {
         let times = { (host: TestHost) in host.node.map { ($0.coordinator.callTimes, $0.replicator.roundTimes) } }
         for round in 1...3 {
             nodes.run(for: .milliseconds(100))
-            nodes.turn(other) { _ in other.take([(key, [1]), (key, [2]), (key, [3])], token: UInt64(round) * 100) }
+            nodes.turn(other) { _ in other.take([(key, [1]), (key, [2]), (key, [3])], at: .all, token: UInt64(round) * 100) }
             XCTAssertTrue(nodes.run(until: { other.answers.count == round * 3 }, within: .seconds(1)))
             let (calls, none) = try XCTUnwrap(times(other))
             let (noCalls, rounds) = try XCTUnwrap(times(primary))

@@ -4,6 +4,7 @@ import TorcWire
 import XCTest
 
 @testable import TorcCluster
+@testable import TorcCoordination
 @testable import TorcReplication
 
 /// What one client sends without waiting for answers, in virtual time: each request finds what those before it did.
@@ -133,7 +134,9 @@ final class OrderTests: XCTestCase {
             var sent: [(host: TestHost, tokens: [UInt64], operations: [Operation])] =
                 nodes.hosts.map { ($0, [], []) }
             for step in 0..<150 {
-                for index in sent.indices where sent[index].host.isRunning {
+                // After a split, a connection holds back its later commands until the open ones are resent (`SerialResends`).
+                for index in sent.indices
+                where sent[index].host.isRunning && sent[index].host.node?.coordinator.serial.isEmpty == true {
                     let onlyReads = Int.random(in: 0..<2, using: &random) == 0
                     let operations: [Operation] = (0..<Int.random(in: 0...4, using: &random)).map { _ in
                         onlyReads || Int.random(in: 0..<3, using: &random) == 0 ? .get : .add(1)

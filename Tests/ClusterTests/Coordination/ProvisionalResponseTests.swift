@@ -54,12 +54,18 @@ final class ProvisionalResponseTests: XCTestCase {
         let ring = makeRing()
         let (leader, member) = (ring.leader, ring.followers[0])
         ring.followers[1].store.syncTime = { .seconds(1) }
+        var acknowledgement: PeerMessage?
+        ring.nodes.intercept = {
+            guard case .acknowledge = $0 else { return false }
+            acknowledgement = $0
+            return true
+        }
         let answer = ring.send(ring.commands("set k 1"), to: member)[0]
-        ring.nodes.run(until: { answer() != nil })
+        ring.nodes.run(until: { answer() != nil && acknowledgement != nil })
         var counts: [UInt64?] = []
         ring.nodes.turn(leader) { $0.service.provisional.afterCommits { counts.append(ring.replica(at: leader)?.tally.keys) } }
         XCTAssertEqual(counts, [])
-        ring.nodes.run(for: .milliseconds(20))
+        ring.nodes.turn(leader) { $0.onMessage(acknowledgement ?? .keepAlive, from: member.id) }
         XCTAssertEqual(counts, [1])
     }
 

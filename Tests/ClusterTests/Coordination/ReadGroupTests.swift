@@ -70,6 +70,9 @@ final class ReadGroupTests: XCTestCase {
 
     /// Those that this node leads are read at once, whatever stands between them.
     func test_betweenRequestsForOthers_theyAreOneGroup() throws {
+        nodes = TestNodes()
+        _ = nodes.makeRing(3) { $0.layout = .always }
+        nodes.run(for: .seconds(8))
         let host = try primary()
         let elsewhere = try XCTUnwrap(TestNodes.keys.first { host.node?.replicator.replica(Slot(key: $0)).leadership == nil })
         _ = nodes.ask(host, .add(5), key)

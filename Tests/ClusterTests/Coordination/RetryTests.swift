@@ -138,7 +138,7 @@ final class RetryTests: XCTestCase {
                 node.submit(.append([1]), key: self.key, consistency: .quorum, token: token)
             }
         }
-        let fit = Limits.pendingBytesPerSlotMax / Limits.formerValueBytesMax + 1
+        let fit = Limits.pendingBytesPerSlotMax / Limits.formerValueBytesMax
         XCTAssertEqual(node.node?.replicator.replica(Slot(key: key)).log.pendingCount, fit)
         nodes.run(for: .seconds(1))
         XCTAssertEqual((UInt64(1_000)..<1_020).map { number(outcome($0)) }, (1...20).map { Int64(value.count + $0) })
@@ -368,8 +368,7 @@ final class RetryTests: XCTestCase {
         host.messages = []
         submit(.add(1), at: host, as: named(1, isRetry: true))
         submit(.add(1), at: host, as: named(2))
-        let next = Configuration(
-            epoch: configuration.epoch + 1, members: configuration.members, base: configuration.base)
+        let next = configuration.successor(members: configuration.members, base: configuration.base)
         let first = requests(of: host)
         nodes.turn(host) { node in
             for request in first {

@@ -12,6 +12,8 @@ import XCTest
 final class WriteTogetherTests: XCTestCase {
     private typealias Pair = (key: [UInt8], value: [UInt8])
 
+    private static let pendingWritesMax = 8_192
+
     private var nodes = TestNodes()
     private let key = TestNodes.keys[0]
     private var slot: Slot { Slot(key: key) }
@@ -30,7 +32,7 @@ final class WriteTogetherTests: XCTestCase {
     private func makeRing(isPersistent: Bool = true) {
         nodes = TestNodes()
         nodes.isPersistent = isPersistent
-        _ = nodes.makeRing(3)
+        _ = nodes.makeRing(3) { $0.replication.pendingWritesMax = Self.pendingWritesMax }
         nodes.run(for: .seconds(3))
     }
 
@@ -71,7 +73,7 @@ final class WriteTogetherTests: XCTestCase {
         ]
         XCTAssertEqual(write(host, pairs), 4)
         let entered = try replica(host).log.entries(after: replica(host).log.commit)
-        XCTAssertEqual(entered.map(\.key), pairs.map(\.key))
+        XCTAssertEqual(entered.map { $0.withSmallValue { key, _ in Array(key) } }, pairs.map(\.key))
         XCTAssertEqual(host.node?.coordinator.requestsInFlight, 4)
         XCTAssertTrue(host.answers.isEmpty, "nobody else has them")
         // One of the others is enough.
@@ -154,7 +156,7 @@ final class WriteTogetherTests: XCTestCase {
     func test_whereNoMajorityAnswers_asManyGoInAsMayWait_andAreGivenUpInTime() throws {
         let host = try primary()
         nodes.isSilenced = { $0 !== host }
-        let most = Limits.pendingWritesPerSlotMax
+        let most = Self.pendingWritesMax
         XCTAssertEqual(write(host, [Pair](repeating: (key, [1]), count: most + 1)), most)
         XCTAssertEqual(write(host, [(key, [1])], token: 50_000), 0)
         XCTAssertEqual(host.answers.count, 0)
@@ -172,7 +174,7 @@ final class WriteTogetherTests: XCTestCase {
 
     func test_moreThanTheLogTakes_waitAtTheGate_andRunInOrderAsItDrains() throws {
         let host = try primary()
-        let count = 3 * Limits.pendingWritesPerSlotMax + 1
+        let count = 3 * Self.pendingWritesMax + 1
         _ = write(host, [Pair](repeating: (key, [1]), count: count))
         // Less than the three ticks that would also resume them.
         nodes.run(for: .milliseconds(90))
@@ -182,13 +184,11 @@ final class WriteTogetherTests: XCTestCase {
 
     /// Nobody hears of them before the node has told how far they have come.
     func test_moreThanANodeCarries_areRefusedWhenTheTurnEnds() throws {
-        let host = try primary()
+        let host = try XCTUnwrap(nodes.hosts.first { !leads($0) })
         nodes.isSilenced = { $0 !== host }
-        let keys = TestNodes.keys.filter { host.node?.replicator.replica(Slot(key: $0)).leadership == nil }
-        let elsewhere = try XCTUnwrap(keys.first)
         let most = UInt64(Limits.requestsInFlightMax)
         nodes.turn(host) { _ in
-            XCTAssertEqual(host.writeTogether([Pair](repeating: (elsewhere, [1]), count: Int(most) + 1), token: 100), 0)
+            XCTAssertEqual(host.writeTogether([Pair](repeating: (key, [1]), count: Int(most) + 1), token: 100), 0)
             XCTAssertTrue(host.answers.isEmpty)
         }
         XCTAssertEqual(Array(host.answers.keys), [100 + most])

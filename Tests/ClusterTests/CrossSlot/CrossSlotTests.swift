@@ -6,9 +6,9 @@ import XCTest
 @testable import TorcCoordination
 @testable import TorcReplication
 
-/// Reservations, locks and their recovery, step by step, on three whole nodes in virtual time.
+/// Reservations, locks and their recovery, step by step, on whole nodes in virtual time.
 final class CrossSlotTests: XCTestCase {
-    private var ring = DatabaseRing()
+    private var ring = DatabaseRing.split()
     private let keys = ["{db1}a", "{db2}b"].map { Array($0.utf8) }
     private var slots: [Slot] { keys.map(Slot.init(key:)) }
 
@@ -23,7 +23,10 @@ final class CrossSlotTests: XCTestCase {
     private func ask(_ step: CrossSlotStep, _ index: Int) -> Outcome? { ring.ask(.crossSlot(step), in: slots[index]) }
 
     private func fetch(age: UInt64) -> CrossSlotStep {
-        .fetch(SlotFetch(for: TransactionID(startedAt: Timestamp(milliseconds: age), request: RequestID(origin: 9, number: 1))))
+        var fetch = SlotFetch(
+            for: TransactionID(startedAt: Timestamp(milliseconds: age), request: RequestID(origin: 9, number: 1)))
+        fetch.locksSlot = true
+        return .fetch(fetch)
     }
 
     private func reserve(_ index: Int, age: UInt64 = 5) -> SlotLock.ID {
@@ -64,11 +67,30 @@ final class CrossSlotTests: XCTestCase {
     func test_reservation_isTakenByAnOlderTransactionAndAwaitedByAYoungerOne() {
         let (robbed, older) = (reserve(0, age: 5), reserve(0, age: 4))
         XCTAssertEqual(ask(.validate(robbed.version), 0), .refused(.interrupted))
-        let younger = ring.send(.crossSlot(fetch(age: 6)), in: slots[0])[0]
+        let younger = ring.send(.crossSlot(fetch(age: 6)), in: slots[0], to: ring.followers[0])[0]
         ring.nodes.run(for: .milliseconds(200))
         XCTAssertNil(younger())
         XCTAssertEqual(ask(.validate(older.version), 0), .answer(.count(0)))
         guard case .answer(.fetched) = ring.wait(for: younger) else { return XCTFail("the younger one did not get the slot") }
+    }
+
+    /// The write that would take the lock is computed, but never appended.
+    func test_lock_thatMeetsARottenCutMark_leavesTheSlotFree() {
+        func prepare(cut: UInt64) -> SlotLock.ID {
+            let id = reserve(0)
+            var effects = setting(0)
+            (effects.isStaged, effects.cut) = (true, cut)
+            _ = ask(.prepare(id.version, home: id, effects), 0)
+            return id
+        }
+        _ = ring.ask(.lock(.abort(prepare(cut: 1).version)), in: slots[0])
+        ring.nodes.run(for: .seconds(1))
+        let leader = ring.leader
+        leader.store.rot(CutMark.name(in: slots[0]), in: slots[0], to: [0])
+        _ = prepare(cut: 2)
+        XCTAssertTrue(leader.notices.contains { $0.contains("fails its checksum") }, "\(leader.notices)")
+        ring.nodes.run(for: .seconds(3))
+        XCTAssertEqual(ring.ask(.add(1), key: keys[0], in: slots[0])?.mayHaveWritten, true)
     }
 
     private func validationWithoutAMajority() -> Outcome? {
@@ -82,7 +104,7 @@ final class CrossSlotTests: XCTestCase {
     func test_validation_waitsUntilAMajorityConfirmsTheLeader() {
         XCTAssertNil(validationWithoutAMajority())
         #if DEFECTS
-            ring = DatabaseRing { $0.replication.defect = .validateUnconfirmed }
+            ring = DatabaseRing.split { $0.replication.defect = .validateUnconfirmed }
             XCTAssertEqual(validationWithoutAMajority(), .answer(.count(0)))
         #endif
     }
@@ -133,7 +155,8 @@ final class CrossSlotTests: XCTestCase {
 
     func test_transaction_thatChangesNothing_isInNoLog() {
         let before = ring.replica(at: ring.leader)?.log.position
-        XCTAssertEqual(run("del {db1}a {db2}b"), ":0")
+        // At `all` it is no bundle, which would log its votes.
+        XCTAssertEqual(DatabaseRing.text(of: ring.ask(transaction("del {db1}a {db2}b"), at: .all)), ":0")
         XCTAssertEqual(ring.replica(at: ring.leader)?.log.position, before)
     }
 
@@ -169,7 +192,7 @@ final class CrossSlotTests: XCTestCase {
 
     func test_request_behindATransactionThatWaitsForALongOne_waitsToo() {
         _ = reserve(1)
-        let write = ring.send(transaction("set {db1}a 1;set {db2}b 2"))[0]
+        let write = ring.send(transaction("set {db1}a 1;set {db2}b 2"), at: .all)[0]
         hold(1, steps: 1, isLong: true)
         let read = ring.send(ring.commands("get {db1}a", in: .zero, isWrite: false), in: slots[0], to: ring.followers[0])[0]
         hold(1, steps: 12, isLong: true)

@@ -60,7 +60,7 @@ final class KeyLockTests: XCTestCase {
     }
 
     override func setUp() {
-        XCTAssertEqual(ring.replica(at: ring.leader).map { [$0.isWide, $0.spansRing] }, [true, false])
+        XCTAssertEqual(ring.replica(at: ring.leader)?.spansRing, false)
     }
 
     func test_lock_holdsItsKeyAndNoOtherOfTheSlot() {
@@ -157,7 +157,7 @@ final class KeyLockTests: XCTestCase {
             soon(step(.prepare(before.version, home: home, setting("{db1}a", cut: 10)), in: before.slot))?.mayHaveWritten, true)
         let waiting = step(.decide(after.version, setting("{db1}b", cut: 20), others: [], reply: nil), in: after.slot)
         let early = soon(waiting)
-        _ = ring.ask(.relocation(.commit(before.version)), to: ring.followers[0])
+        _ = ring.ask(.lock(.commit(before.version)), to: ring.followers[0])
         XCTAssertEqual(soon(waiting)?.mayHaveWritten, true)
         return (early, soon(step(.decide(late.version, setting("{db1}c", cut: 10), others: [], reply: nil), in: late.slot)))
     }

@@ -12,7 +12,7 @@ final class ManySlotsTests: XCTestCase {
     private lazy var slots = Set(keys.map(Slot.init(key:))).sorted()
 
     func test_transaction_whoseLeaderIsSilent_getsMoreTime_butNotForEver() throws {
-        let ring = nodes.makeRing(2, replicas: 2, slots: slots)
+        let ring = nodes.makeRing(2, replicas: 2, slots: slots) { $0.layout = .always }
         let coordinator = try XCTUnwrap(ring[0].node?.coordinator)
         nodes.run(for: .seconds(3))
         let writes = keys.map { KeyedWrite(key: $0, write: Write(.delete, for: .forever)) }

@@ -56,7 +56,7 @@ final class AdministrationTests: XCTestCase {
         let begin = nodes.now
         guard case .unavailable(let reason) = nodes.ask(left, .get, key) else { return XCTFail("answered") }
         XCTAssertLessThan(nodes.now.since(begin), .seconds(1))
-        XCTAssertTrue(reason.contains("slot \(Slot(key: key)) lost its majority: members node"), reason)
+        XCTAssertTrue(reason.contains("slot \(TestNodes.slots[0]) lost its majority: members node"), reason)
         guard case .found(let entry) = nodes.ask(left, .get, key, at: .one) else { return XCTFail("not at one") }
         XCTAssertEqual(entry.value, key)
         let waiting = left.node?.status().waiting ?? []
@@ -66,7 +66,9 @@ final class AdministrationTests: XCTestCase {
     func test_repair_onlyOnTheOperatorsWord_beginsAnewFromWhatIsLeft() throws {
         let left = maimedRing()
         let listed = nodes.words("REPAIR", at: left)
-        XCTAssertTrue(listed.contains("lost node2, node3; node1 has all up to"), listed)
+        XCTAssertTrue(
+            listed.hasPrefix("slot \(TestNodes.slots[0]) and 5 more: lost node") && listed.contains("; node1 has all up to"),
+            listed)
         XCTAssertTrue(listed.contains("REPAIR -accept-loss begins these slots anew"), listed)
         nodes.run(for: .seconds(5))
         XCTAssertEqual(left.node?.replicator.configuration(of: TestNodes.slots[0])?.repair, nil)
@@ -157,14 +159,14 @@ final class AdministrationTests: XCTestCase {
 
         let listed = nodes.words("REPAIR", at: left)
         XCTAssertTrue(listed.contains("node1 has a part of a copy that was under way"), listed)
-        XCTAssertTrue(listed.contains("1 of them have no complete copy left: REPAIR -accept-incomplete"), listed)
+        XCTAssertTrue(listed.contains("6 of them have no complete copy left: REPAIR -accept-incomplete"), listed)
         let accepted = nodes.words("REPAIR -accept-loss", at: left)
-        XCTAssertTrue(accepted.contains("1 slots stay as they are"), accepted)
+        XCTAssertTrue(accepted.hasPrefix("refused: nothing was done"), accepted)
         nodes.run(for: .seconds(3))
-        XCTAssertEqual(left.node?.replicator.reporter.slotsWithoutMajority, 1)
+        XCTAssertEqual(left.node?.replicator.reporter.slotsWithoutMajority, 6)
 
         let done = nodes.words("REPAIR -accept-incomplete", at: left)
-        XCTAssertTrue(done.contains("1 slots begin anew"), done)
+        XCTAssertTrue(done.contains("6 slots begin anew"), done)
         XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         let configuration = try XCTUnwrap(left.node?.replicator.configuration(of: slot))
         XCTAssertEqual(configuration.repair?.source, left.settings.member)
@@ -190,7 +192,7 @@ final class AdministrationTests: XCTestCase {
         nodes.kill(lost)
         XCTAssertTrue(nodes.run(until: { self.isDead(lost, at: left) }))
         _ = nodes.administer("FORGET \(lost.id)", at: left)
-        XCTAssertTrue(nodes.words("REPAIR", at: left).contains("slot \(slots[0]): lost \(lost.id); no copy is left"))
+        XCTAssertTrue(nodes.words("REPAIR", at: left).contains(": lost \(lost.id); no copy is left"))
         XCTAssertTrue(nodes.words("REPAIR -accept-incomplete", at: left).contains("\(slots.count) slots begin anew"))
         XCTAssertTrue(nodes.run(until: { left.node?.replicator.reporter.slotsWithoutMajority == 0 }))
         writeAll(left)

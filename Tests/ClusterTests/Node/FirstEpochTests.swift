@@ -39,7 +39,7 @@ final class FirstEpochTests: XCTestCase {
         }
     }
 
-    func test_list_withZonesWeightsAndAReader_needsNoChangeAfterEpochOne() {
+    func test_list_withZonesWeightsAndAReader_splitsAndReachesItsTargets() {
         var all = settings(6)
         for index in 0..<5 { (all[index].zone, all[index].weight) = ("zone\(index % 3)", UInt16(1 + index % 2)) }
         all[5].becomeReader(lagMax: .seconds(1))
@@ -47,7 +47,7 @@ final class FirstEpochTests: XCTestCase {
         XCTAssertTrue(areReady(hosts))
         for host in hosts {
             let targets = TestNodes.slots.map { host.node?.replicator.targets[$0] ?? [] }
-            XCTAssertEqual(configurations(host), targets.map { Configuration(epoch: 1, members: $0, base: .zero) })
+            XCTAssertTrue(nodes.run(until: { configurations(host).map { Set($0?.members ?? []) } == targets.map(Set.init) }))
             XCTAssertTrue(targets.allSatisfy { $0.count == 3 })
             XCTAssertGreaterThanOrEqual(host.readyIn ?? 0, 5)
         }

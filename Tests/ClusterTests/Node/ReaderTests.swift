@@ -1,5 +1,4 @@
 import TorcModel
-import TorcTestShards
 import XCTest
 
 @testable import TorcCluster
@@ -19,7 +18,7 @@ final class ReaderTests: XCTestCase {
 
     private func isReady(_ reader: TestHost) -> Bool {
         reader.node?.phase == .ready
-            && TestNodes.slots.allSatisfy { reader.node?.replicator.readReplicas.lag(of: $0.shard) != nil }
+            && TestNodes.slots.allSatisfy { reader.node?.replicator.readReplicas.lag(of: nodes.shard(of: $0)) != nil }
     }
 
     func test_reader_hasEverything_andIsNoMember_whateverHappensToTheOthers() throws {
@@ -68,7 +67,8 @@ final class ReaderTests: XCTestCase {
         nodes.run(for: .milliseconds(1_500))
         XCTAssertNil(self.readCopy(at: service))
         XCTAssertEqual(replicator.readReplicas.lagWarnings.count, 1)
-        XCTAssertTrue(replicator.readReplicas.lagReason(in: slot.shard)?.contains("more than its -max-lag of 2 s") == true)
+        XCTAssertTrue(
+            replicator.readReplicas.lagReason(in: nodes.shard(of: slot))?.contains("more than its -max-lag of 2 s") == true)
         nodes.isSilenced = { _ in false }
         XCTAssertTrue(nodes.run(until: { self.readCopy(at: service) == .notFound }))
     }

@@ -265,9 +265,9 @@ final class RingNodeTests: XCTestCase {
 
     /// Two signals at once, or one after the other: nobody is left to wait for.
     func test_leave_ofAllBySignals_onDisk_stopsThemAll_andTheyComeBackWithEverything() throws {
-        for gap in [0, 500] {
+        for gap in [0, 20] {
             nodes.hosts.forEach(nodes.bury)
-            let ring = nodes.makeRing(2, slots: Array(Set(Slot.all.prefix(1_500) + TestNodes.slots)).sorted())
+            let ring = nodes.makeRing(2)
             writeAll(ring[0])
             for host in ring {
                 nodes.turn(host) { $0.leave() }

@@ -1,4 +1,3 @@
-import TorcModel
 import TorcTestSupport
 import TorcWire
 import XCTest
@@ -6,6 +5,7 @@ import XCTest
 @testable import TorcCluster
 @testable import TorcControl
 @testable import TorcMembership
+@testable import TorcModel
 @testable import TorcReplication
 @testable import TorcServing
 
@@ -132,14 +132,16 @@ final class SettingsTests: XCTestCase {
     /// As after a repair that began the slot anew, or with folders that were put back.
     func test_historyThatWasSetBack_goesOnBehindWhatNodesKnow() throws {
         let ring = nodes.makeRing(3, slots: Self.slots)
-        XCTAssertTrue(nodes.run(until: { ring.allSatisfy { $0.node?.sharedSettings != nil } }))
-        let later = RingSettings(number: 50, replicas: 2, pins: [.init(slot: TestNodes.slots[0], nodes: [ring[2].id])])
+        XCTAssertTrue(nodes.run(until: { self.history(ring[0]).count == 4 }))
+        var later = RingSettings(number: 50, replicas: 2, pins: [.init(slot: TestNodes.slots[0], nodes: [ring[2].id])])
+        later.layout = .auto
         for host in ring { nodes.turn(host) { $0.replicatedSettings.adopt(later) } }
         XCTAssertTrue(nodes.run(until: { self.haveCopies(2, ring) && self.history(ring[0]).count == 1 }, within: .seconds(60)))
         XCTAssertEqual(history(ring[1]), ["the history was set back; its settings are those of change 50"])
         guard case .told = administer("REPLICAS 3", at: ring[1]) else { return XCTFail("refused") }
         XCTAssertTrue(nodes.run(until: { self.haveCopies(3, ring) }, within: .seconds(60)))
-        XCTAssertEqual(ring[2].node?.sharedSettings, RingSettings(number: 52, replicas: 3, pins: later.pins))
+        (later.number, later.replicas) = (52, 3)
+        XCTAssertEqual(ring[2].node?.sharedSettings, later)
     }
 
     /// What HISTORY says, without numbers and times.

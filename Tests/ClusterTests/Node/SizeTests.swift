@@ -29,7 +29,6 @@ final class SizeTests: XCTestCase {
             let asked: [(TorcModel.Operation, [UInt8])] = [
                 (.get, name), (set(bytes: 1), name), (.batch([delete]), key),
                 (.query(.entries([name])), key),
-                (.relocation(.whole(.move(.init(name, in: .zero), to: .init(name, in: Database(number: 1))))), key),
             ]
             for (operation, key) in asked { XCTAssertEqual(nodes.ask(ring[1], operation, key), .refused(.reservedKey)) }
         }

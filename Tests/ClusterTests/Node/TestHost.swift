@@ -148,7 +148,7 @@ final class TestHost: NodeHost, Replies {
     func writeTogether(
         _ pairs: [(key: [UInt8], value: [UInt8])], at consistency: Consistency = .quorum, token: UInt64
     ) -> Int {
-        let slots = Set(pairs.map { Slot(key: $0.key) })
+        let slots = Set(pairs.compactMap { node?.replicator.shard(of: Slot(key: $0.key)).firstSlot })
         let entered = { [unowned self] in slots.reduce(0) { $0 + Int(node?.replicator.replica($1).log.position.sequence ?? 0) } }
         let before = entered()
         take(pairs.map { ($0.key, $0.value) }, at: consistency, token: token)

@@ -51,6 +51,8 @@ final class TestNodes {
     /// The first node of the ring.
     @discardableResult
     func found(_ settings: NodeSettings = settings(1), slots: [Slot] = slots) -> TestHost {
+        var settings = settings
+        settings.slots = slots
         let host = TestHost(settings, store: TestStore(isPersistent: isPersistent))
         start(host) { $0.found(ring: TestNodes.ring, slots: slots) }
         return host
@@ -59,6 +61,8 @@ final class TestNodes {
     /// A node without a ring that dials `seed`.
     @discardableResult
     func join(_ settings: NodeSettings, through seed: TestHost, clockError: Int64 = 0) -> TestHost {
+        var settings = settings
+        settings.slots = seed.settings.slots
         let host = TestHost(settings, store: TestStore(isPersistent: isPersistent))
         host.clockError = clockError
         host.seeds = [seed.settings.address]
@@ -141,6 +145,11 @@ final class TestNodes {
         let table = Targets(ring: ring, rules)
         Self.tables.withLock { $0[ring.digest, default: []].append(table) }
         return table
+    }
+
+    /// The shard that has the slot, as the first running node knows it.
+    func shard(of slot: Slot) -> ShardID {
+        hosts.first(where: \.isRunning)?.node?.replicator.shard(of: slot) ?? ShardID(startingAt: slot)
     }
 
     /// Whether nothing waits at any of them. (The ring has few slots: of the others nobody knows anything.)

@@ -18,8 +18,15 @@ final class DatabaseRing {
     let nodes = TestNodes()
     private var token: UInt64 = 1_000
 
-    init(count: Int = 3, _ change: (inout NodeSettings) -> Void = { _ in }) {
-        _ = nodes.makeRing(count, slots: [Self.slot, Self.two.slot(of: [])].sorted()) { change(&$0) }
+    /// Five nodes, on which the two slots are different shards.
+    static func split(_ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
+        let ring = DatabaseRing(count: 5) { change(&$0) }
+        precondition(ring.replica(at: ring.leader)?.isPartial == true)
+        return ring
+    }
+
+    init(count: Int = 3, slots: [Slot] = [slot, two.slot(of: [])], _ change: (inout NodeSettings) -> Void = { _ in }) {
+        _ = nodes.makeRing(count, slots: slots.sorted()) { change(&$0) }
         nodes.run(for: .seconds(8))
     }
 

@@ -7,9 +7,12 @@ import XCTest
 /// One slot of many pieces.
 final class LargeSlotTests: XCTestCase {
     private let nodes = TestNodes()
-    private let slot = Slot(key: TestNodes.keys[0])
+    private let slot = TestNodes.slots[0]
 
-    private func key(_ number: Int) -> [UInt8] { Array("{key0}\(1_000 + number)".utf8) }
+    private func key(_ number: Int) -> [UInt8] {
+        let tag = TestNodes.keys.first { Slot(key: $0) == slot } ?? []
+        return Array("{".utf8) + tag + Array("}\(1_000 + number)".utf8)
+    }
 
     private func replica(at host: TestHost) throws -> Replica { try XCTUnwrap(host.node?.replicator.replica(slot)) }
 
@@ -26,7 +29,9 @@ final class LargeSlotTests: XCTestCase {
     private func join(_ source: TestHost) -> TestHost {
         var settings = TestNodes.settings(2)
         inSmallPieces(&settings)
-        return nodes.join(settings, through: source)
+        let joiner = nodes.join(settings, through: source)
+        nodes.run(until: { joiner.node?.replicator.knowsAllShards == true })
+        return joiner
     }
 
     func test_copy_whileKeysOnBothSidesOfItChange_keepsLittleLogAndAddsUp() throws {

@@ -17,7 +17,8 @@ final class SingleLayoutSessionTests: XCTestCase {
 
     func test_relocations_knowDatabaseZeroByItsNumber() throws {
         try client.check([
-            ("SWAPDB 0 1", "+SWAPDB in 2 slots"), ("SWAPDB 0 0", "+OK"), ("COPY a b DB 0", ":0"),
+            ("SWAPDB 0 1", "+across slots from \(min(Database.zeroInOneSlot.slot(of: []), Database(number: 1).slot(of: [])))"),
+            ("SWAPDB 0 0", "+OK"), ("COPY a b DB 0", ":0"),
             ("MOVE a 0", "-ERR source and destination objects are the same"),
         ])
     }

@@ -45,7 +45,6 @@ final class TestSession {
         case .wait(let replicas, let patience):
             writer.simple("wait for \(replicas), \(patience.map { "\($0.components.seconds) s" } ?? "without end")")
         case .script(_, let slot): writer.simple("procedure of 1 in \(slot?.description ?? "no slot")")
-        case .relocation(let relocation): writer.simple("\(relocation.commandName) in \(relocation.slots.count) slots")
         case .node(let kind): writer.simple("node \(kind)")
         }
         return writer.output.whole

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcTestShards
 import XCTest
 
 @testable import TorcReplication

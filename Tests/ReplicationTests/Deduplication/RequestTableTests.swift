@@ -212,18 +212,14 @@ final class RequestTableTests: XCTestCase {
         XCTAssertFalse(table.mayHaveForgotten(RequestID(origin: 9, number: 1), firstEpoch: 2))
     }
 
-    /// A folder or a copy of an earlier program: it had marks of clients, and none of nodes.
-    func test_mayHaveForgotten_whatAnEarlierProgramLeft() {
+    func test_mayHaveForgotten_whereOnlyClientsHaveMarks() {
         let version = Version(epoch: 2, sequence: 1_000)
-        let table = RequestTable(forgotten: version, unmarked: nil)
+        let table = RequestTable(forgotten: version, unmarked: UnmarkedRequests(clients: .zero, coordinators: version))
         table.remember(named(5, at: 1))
         XCTAssertTrue(table.mayHaveForgotten(request(1_000).request, firstEpoch: 2))
         XCTAssertFalse(table.mayHaveForgotten(request(1_000).request, firstEpoch: 3))
         XCTAssertTrue(table.mayHaveForgotten(named(5, at: 0).request, firstEpoch: 0))
         XCTAssertFalse(table.mayHaveForgotten(named(1, of: 2, at: 0).request, firstEpoch: 0))
-        // It may have had more of them.
-        for client in 2...UInt64(Limits.requestMarksPerSlotMax) { table.remember(named(1, of: client, at: client)) }
-        XCTAssertTrue(table.mayHaveForgotten(named(1, of: 1_000, at: 0).request, firstEpoch: 0))
     }
 
     func test_idsOfPrimaries_areTheirNodesOwn_forAWhile() {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcTestShards
 import TorcWire
 import XCTest
 
@@ -32,7 +33,6 @@ final class ReplicaPersistenceTests: XCTestCase {
                 ballot: Ballot(round: 7, proposer: member),
                 value: Configuration(epoch: 4, members: [member], base: version(3, 1))))
         replica.floor = version(3, 1)
-        let endOfEarlierRecords = replica.encodeRecord().count - 2
         replica.isCorrupt = true
         replica.isDisputed = true
         replica.repairSource = member
@@ -46,19 +46,9 @@ final class ReplicaPersistenceTests: XCTestCase {
         XCTAssertTrue(restored.isCorrupt)
         XCTAssertTrue(restored.isDisputed)
         XCTAssertEqual(restored.repairSource, member)
-        for length in 0..<bytes.count where length != endOfEarlierRecords {
+        for length in 0..<bytes.count {
             XCTAssertThrowsError(try self.replica().restoreRecord(Array(bytes[..<length])))
         }
-    }
-
-    func test_record_ofAnEarlierVersion_isOfASoundCopy() throws {
-        let replica = try replica()
-        replica.holding = .whole
-        let bytes = replica.encodeRecord()
-        let restored = try self.replica()
-        try restored.restoreRecord(Array(bytes.dropLast(2)))
-        XCTAssertEqual(restored.encodeRecord(), bytes)
-        XCTAssertFalse(restored.isCorrupt || restored.isDisputed)
     }
 
     func test_restoreLog_withinAnEpoch_knowsWhatCameBefore() throws {

@@ -85,7 +85,7 @@ extension RingNode {
     func sendFoundingPlan(to node: NodeID) {
         guard let foundingPlan, !absentFounders.isEmpty else { return }
         send(.foundingPlan(foundingPlan), to: node)
-        replicator.knownPeer(node).skipsNextDigests = true
+        replicator.knownPeer(node).skipsNextDigest = true
     }
 
     func onFoundingPlan(_ plan: FoundingPlan) {
@@ -96,7 +96,7 @@ extension RingNode {
     func adoptFoundingPlan() {
         guard let epoch = foundingPlan.flatMap(FirstEpoch.init) else { return }
         replicator.bootstrap.found(
-            settings.slots ?? Array(Slot.all), asOneShard: layout.hasWideShards, members: epoch.members(of:))
+            settings.slots ?? Array(Slot.all), members: epoch.members(of:))
     }
 
     /// Founding nodes that have not joined yet.

@@ -30,7 +30,7 @@ struct Purge {
         completion(
             PurgeReport(
                 copies: after.copiesDropped - before.copiesDropped, keys: after.keysDropped - before.keysDropped,
-                bytes: after.bytesDropped - before.bytesDropped, left: left.count,
+                bytes: after.bytesDropped - before.bytesDropped, left: left.reduce(0) { $0 + $1.slotCount },
                 waitingFor: left.first.flatMap(replicator.reporter.waiting)?.why))
     }
 }

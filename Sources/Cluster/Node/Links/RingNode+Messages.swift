@@ -90,7 +90,7 @@ extension PeerMessage {
     /// Whether idle nodes exchange it too.
     fileprivate var isPeriodic: Bool {
         switch self {
-        case .keepAlive, .health, .configurationDigests, .clockQuestion, .clock, .records: true
+        case .keepAlive, .health, .configurationDigest, .clockQuestion, .clock, .records: true
         default: false
         }
     }

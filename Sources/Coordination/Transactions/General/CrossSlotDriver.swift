@@ -154,9 +154,7 @@ final class CrossSlotDriver {
         var fetch: SlotFetch = whole
         if whole.span == nil { fetch.ticket = locks.slots[slot]?.ticket }
         fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
-        if replicator.replica(slot).isWide {
-            (fetch.isShared, fetch.locksSlot) = (!requests.contains { $0.operation.isWrite }, stagedSlots.contains(slot))
-        }
+        (fetch.isShared, fetch.locksSlot) = (!requests.contains { $0.operation.isWrite }, stagedSlots.contains(slot))
         (fetch.runsScript, fetch.wantsUses) = (runsScript, service.memory.notesAccesses)
         steps.add(.crossSlot(.fetch(fetch)), to: slot, bytes: bytes) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return failure.note(outcome, of: steps) }

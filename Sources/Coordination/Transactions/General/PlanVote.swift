@@ -28,7 +28,7 @@ final class PlanVote {
         _ plan: CrossSlotRun.Plan, of requests: [CrossSlotRequest], under locks: HeldLocks, as id: TransactionID,
         at coordinator: Coordinator
     ) {
-        guard coordinator.service.layout.hasWideShards && coordinator.service.layout.maySplit, !plan.effects.isEmpty,
+        guard coordinator.service.layout.maySplit, !plan.effects.isEmpty,
             requests[0].mayVote
         else { return nil }
         (self.coordinator, self.locks, self.id, changedSlots) = (coordinator, locks, id, plan.effects.keys.sorted())

@@ -48,7 +48,7 @@ final class TwoPhaseCommit {
         locks.home = name != nil ? requests[0].slot : plan.effects.keys.min()
         let home: SlotLock.ID? = locks.home.flatMap(locks.id)
         if home != nil { coordinator.lockRecovery.forgetFinished() }
-        if coordinator.service.layout.hasWideShards && coordinator.service.layout.maySplit, plan.effects.count > 1 {
+        if coordinator.service.layout.maySplit, plan.effects.count > 1 {
             (events, latestCut) = (plan.events, coordinator.bundles.latestCut)
         }
         if let effects = home.flatMap({ plan.effects[$0.slot]?.first }) { effectsOfHome = forLeader(effects) }
@@ -136,7 +136,7 @@ final class TwoPhaseCommit {
         StepSender(coordinator, consistency: level).announce(home, to: others) { [self] slot, outcome in
             if case .written(let version, _, _) = outcome { note(version, in: slot) }
             if level == .all, outcome.unavailability != nil { doubt = "not every member of slot \(slot) has the transaction" }
-        } then: { [self] _ in
+        } then: { [self] in
             if let doubt { return onEnd(.final(.unknown(doubt))) }
             // A read of the slot is held until its staged effects are applied.
             let steps: StepSender = StepSender(coordinator)

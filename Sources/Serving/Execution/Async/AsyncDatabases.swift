@@ -44,7 +44,7 @@ package struct AsyncDatabases: Sendable {
         case .batch(let items): cover(items.lazy.map(\.key))
         case .query(.entries(let names)), .query(.entriesSince(let names, _)): cover(names)
         case .procedure(let procedure): !procedure.isInquiry && contains(procedure.database)
-        case .query, .relocation, .crossSlot, .mirror: false
+        case .query, .lock, .crossSlot, .mirror: false
         }
     }
 }

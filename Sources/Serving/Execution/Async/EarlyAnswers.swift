@@ -15,7 +15,7 @@ package final class EarlyAnswers: ServingPart {
     package var asyncDatabases: AsyncDatabases = AsyncDatabases()
 
     /// Above these limits, clients wait for the commit again. They are half of those that stop expiry (`Admission.admitsUpkeep`).
-    private static let pendingWritesMax: Int = Limits.pendingWritesPerSlotMax / 8
+    private static let pendingWritesMax: Int = 1_024
     private static let pendingBytesMax: Int = Limits.pendingBytesPerSlotMax / 8
 
     // MARK: Eligibility

@@ -42,8 +42,7 @@ package final class BlockedClients: ServingPart {
     var isAnyDue: Bool { !due.isEmpty }
     func areAny(in slot: Slot) -> Bool { slots.contains(slot) }
 
-    /// False if none waits for a key that the draft may touch.
-    func areAny(in draft: Draft) -> Bool { draft.isWide ? !slots.isEmpty : slots.contains(draft.slot) }
+    var areAny: Bool { !slots.isEmpty }
 
     func count(in queue: Wait.Line, of slot: Slot) -> Int {
         names[slot]?[queue.name]?.all.first { $0.purpose == queue.purpose }?.waiters.count ?? 0

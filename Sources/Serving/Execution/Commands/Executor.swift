@@ -144,7 +144,7 @@ package final class Executor: ServingPart {
 
     /// Runs a read-only procedure after all writes in the log.
     func read(_ procedure: Procedure, in slot: Slot, of replica: Replica) -> Outcome {
-        guard !replica.isWide || Operation.procedure(procedure).isOf(slot, replica) else { return .refused(.otherSlot) }
+        guard Operation.procedure(procedure).isOf(slot, replica) else { return .refused(.otherSlot) }
         defer { writeSets.view.draft.end() }
         var snapshot: Snapshots.Snapshot?
         if case .piece(let rest) = procedure.manner {
@@ -189,14 +189,6 @@ package final class Executor: ServingPart {
     }
 
     func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
-
-    /// No procedure that `body` submits is put off because the turn has become long.
-    package func withoutTurnLimit(_ body: () -> Void) {
-        let limit: () -> Bool = isTurnLong
-        isTurnLong = { false }
-        body()
-        isTurnLong = limit
-    }
 
     func noteOverrun(in slot: Slot) { overrun = slot }
     func clearOverrun() { (overrun, awaited) = (nil, nil) }

@@ -50,7 +50,7 @@ extension ProcedureView {
 
     func slotWithKeys(from start: Int, withPrefix _: [UInt8] = []) -> Slot? {
         hasScanned = true
-        let stored: Slot? = isTableFlushed(.zero) ? nil : replica.wide?.occupied.first(from: start)
+        let stored: Slot? = isTableFlushed(.zero) ? nil : replica.occupiedSlots.first(from: start)
         return [stored, newNames().firstSlot(from: start)].compactMap(\.self).min()
     }
 
@@ -166,7 +166,7 @@ extension ProcedureView {
     func randomName(of database: Database) -> [UInt8]? {
         hasScanned = true
         for _ in 0..<KeyQueries.drawsMax where !isTableFlushed(database) {
-            guard let slot = database.slot ?? replica.wide.flatMap(service.keyQueries.randomSlot),
+            guard let slot = database.slot ?? service.keyQueries.randomSlot(of: replica),
                 let name = service.keyQueries.randomName(in: slot)
             else { break }
             if Database(of: name, in: slot) == database, has(name, in: slot) { return name }

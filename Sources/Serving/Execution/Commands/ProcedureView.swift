@@ -80,7 +80,7 @@ final class ProcedureView: SlotView {
     func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
 
     var waiters: ((Wait.Line) -> Int)? {
-        guard service.blockedClients.areAny(in: draft) else { return nil }
+        guard service.blockedClients.areAny else { return nil }
         return { [unowned self] in service.blockedClients.count(in: $0, of: $0.name.withUnsafeBytes(draft.slot(of:))) }
     }
 

@@ -79,7 +79,7 @@ extension KeyQueries {
     func keyCount(of database: Database, in replica: Replica, at time: Timestamp) -> UInt64 {
         if let slot = database.slot { return keyCounts(in: slot, at: time).database.keys }
         var (count, left): (UInt64, Int) = (keyspace.unflushedKeys(of: database, in: replica.firstSlot), Self.countedMax)
-        for slot in replica.wide?.occupied ?? replica.slots where census.expiries.mayHaveExpired(slot, at: time) && left > 0 {
+        for slot in replica.occupiedSlots where census.expiries.mayHaveExpired(slot, at: time) && left > 0 {
             left -= Int(clamping: replica.tally(of: slot).keysOfZero)
             count = count.less(expiredKeys(in: slot, at: time).zero)
         }
@@ -92,7 +92,7 @@ extension KeyQueries {
             return (KeyCounts(keys: UInt64(tally.spaces.keys), expiring: UInt64(tally.spaces.expiring)), tally.bytes)
         }
         var (counts, bytes): (KeyCounts, UInt64) = (KeyCounts(keys: replica.tally.keysOfZero), 0)
-        for slot in replica.wide?.occupied ?? replica.slots {
+        for slot in replica.occupiedSlots {
             counts.expiring += expiringOfZero(in: slot)
             if case let tally = replica.tally(of: slot), tally.spaces.keys == 0 { bytes += tally.bytes }
         }
@@ -102,8 +102,8 @@ extension KeyQueries {
     /// The markers of the sharded database 0 in the shards that this node leads.
     var flushesOfZeroLed: [FlushMarker] {
         guard !keyspace.flushing.isEmpty else { return [] }
-        return replicator.configurations.wideShards.compactMap {
-            replica($0.shard).leadership == nil ? nil : keyspace.committedFlush(of: .zero, in: $0.shard.firstSlot)
+        return replicator.configuredReplicas.compactMap {
+            $0.leadership == nil ? nil : keyspace.committedFlush(of: .zero, in: $0.firstSlot)
         }
     }
 

@@ -106,13 +106,14 @@ package final class KeyQueries: ServingPart {
         return failure == nil ? .keys([], after: nil, total: slotSampler.total) : nil
     }
 
-    /// A slot of a shard that has several, drawn by its number of keys of the sharded database 0.
-    func randomSlot(of wide: SlotTallies) -> Slot? {
+    /// A slot of the shard, drawn by its number of keys of the sharded database 0.
+    func randomSlot(of replica: Replica) -> Slot? {
+        let occupied: SlotSet = replica.occupiedSlots
         slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replicator.tally(of: $0).keysOfZero }
-        if let slot = slotSampler.draw(using: &replicator.random), wide.occupied.contains(slot) { return slot }
+        if let slot = slotSampler.draw(using: &replicator.random), occupied.contains(slot) { return slot }
         // The sampler's counts are out of date, or this node does not lead the shard.
-        return wide.occupied.first(from: Int.random(in: 0..<Slot.count, using: &replicator.random))
-            ?? wide.occupied.first(from: 0)
+        return occupied.first(from: Int.random(in: 0..<Slot.count, using: &replicator.random))
+            ?? occupied.first(from: 0)
     }
 
     /// The name of a random entry of the slot, which may be an internal record.

@@ -21,7 +21,7 @@ extension Keyspace {
     @inline(__always)
     private func marker(of database: Database?, in slot: Slot) -> RecordKey? {
         guard !flushing.isEmpty, let database, case let home = database.home(in: replicator.shard(of: slot)),
-            flushing.contains(home), database != .zero || replica(slot).isWide
+            flushing.contains(home)
         else { return nil }
         return RecordKey(slot: home, name: FlushMarker.name(in: home, isOfZero: database == .zero))
     }
@@ -134,8 +134,7 @@ extension Keyspace {
 
     /// The databases that may have their marker in the slot.
     func databases(withHome slot: Slot) -> [Database] {
-        let replica: Replica = replica(slot)
-        return [replica.isWide && slot == replica.firstSlot ? .zero : nil, Database(in: slot)].compactMap(\.self)
+        [slot == replica(slot).firstSlot ? .zero : nil, Database(in: slot)].compactMap(\.self)
     }
 
     /// Every tick: finds the markers that an earlier leader has left, and forgets the slots that have none any more.

@@ -35,11 +35,8 @@ package final class Keyspace: ServingPart {
             return nil
         case .space(nil): break
         case .space(let space?): (next, prefix) = (after ?? space.start(in: slot), space.name(of: [], in: slot))
-        case .pages(let id):
-            prefix = id.name(in: .pages, of: slot)
-            next = after ?? prefix
         }
-        let database: Database? = range == .space(.database) && !has(.swapFlushedKeys) ? Database(in: slot) : nil
+        let database: Database? = range == .space(.database) ? Database(in: slot) : nil
         let marker: FlushMarker? = verifiedFlush(of: database, in: slot)
         if marker != nil, replica(slot).log.pendingCount == 0, unflushedKeys(of: database, in: slot) == 0 { return nil }
         repeat {

@@ -2,14 +2,14 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// Limits the entries and bytes that one step of a relocation visits.
+/// Limits the entries and bytes that one step of a walk visits.
 struct WalkBudget {
     private(set) var entries: Int
     private var bytes = Limits.piecePayloadMax
     /// The cost of an entry; 1 if nil.
     private var weight: ((EntryView) -> Int)?
 
-    init(_ settings: ServingSettings) { entries = settings.relocationEntriesMax }
+    init(_ settings: ServingSettings) { entries = settings.walkEntriesMax }
     init(entries: Int, weight: ((EntryView) -> Int)? = nil) { (self.entries, self.weight) = (entries, weight) }
 
     var isSpent: Bool { entries <= 0 || bytes <= 0 }

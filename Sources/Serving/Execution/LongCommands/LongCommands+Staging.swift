@@ -4,16 +4,14 @@ import TorcModel
 import TorcReplication
 import TorcStore
 
-/// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, as the keys of a
-/// relocation are, and the last piece carries the decision and the request id.
+/// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, and the last
+/// piece carries the decision and the request id.
 ///
 /// Invariants: no key changes before the decision is committed. After it every leader of the slot applies all staged effects before it
 /// serves the database, and no copy is read meanwhile. An open lock whose command is gone is aborted: only that command could have decided it.
 ///
 /// The effects are staged in the command's first home slot. Its other databases get locks that name the first, and go with it.
 extension LongCommands {
-    /// The most uncommitted entries of one command. A member may receive them all in one turn.
-    static let stagedEntriesMax: Int = 2
 
     /// Appends the next piece of the command's `NewPages`, once the one before it is committed.
     func writePages(of command: LongCommand, _ replica: Replica) {
@@ -29,12 +27,12 @@ extension LongCommands {
 
     func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
         guard let version = replica.nextVersion else { return requeue(command, replica) }
-        guard !replica.isWide || replicator.hasRoom(replica) else { return }
+        guard replicator.hasRoom(replica) else { return }
         guard command.effects.count <= 1 else {
             let id: SlotLock.ID = SlotLock.ID(slot: command.homes[0], version: version)
             // Staged effects are applied in pieces, which nobody may see.
             command.heldKeys = nil
-            return stage(command, answer, under: SlotLock(id, home: id, for: nil), replica, leadership)
+            return stage(command, answer, under: SlotLock(id, home: id), replica, leadership)
         }
         let view: ProcedureView = writeSets.begin(version, in: command.request.slot, of: replica)
         let draft: Draft = view.draft
@@ -49,11 +47,10 @@ extension LongCommands {
         self.answer(command, with: answer, replica, leadership)
     }
 
-    /// Whether the log may get the next piece under the lock at `slot`. A shard of several slots has other writes pending too, so there
-    /// each piece waits for the commit of the one before it.
+    /// Whether the log may get the next piece under the lock at `slot`.  Other writes are pending too, so each piece
+    /// waits for the commit of the one before it.
     func hasRoomForPiece(at slot: Slot, _ replica: Replica) -> Bool {
-        guard replica.isWide else { return replica.log.pendingCount < Self.stagedEntriesMax }
-        return lockTable.lastLock(at: slot) <= replica.log.commit && replicator.hasRoom(replica)
+        lockTable.lastLock(at: slot) <= replica.log.commit && replicator.hasRoom(replica)
             && replica.lastPending(of: SlotLock.name(in: slot), in: slot) == nil
     }
 
@@ -65,11 +62,11 @@ extension LongCommands {
         var changes: [LogEntry.KeyedChange] = StagedEffect.staging(command.effects.popLast() ?? [], in: home, at: version)
         let isLast: Bool = command.effects.isEmpty
         for slot in command.homes where isFirst || isLast {
-            var own: SlotLock = SlotLock(SlotLock.ID(slot: slot, version: lock.id.version), home: lock.id, for: nil)
+            var own: SlotLock = SlotLock(SlotLock.ID(slot: slot, version: lock.id.version), home: lock.id)
             if isLast { own.state = .committed }
-            changes.append(own.change(in: replica))
+            changes.append(own.change)
         }
-        for slot in command.homes where isFirst || replica.isWide { lockTable.noteLock(version, at: slot, replica) }
+        for slot in command.homes { lockTable.noteLock(version, at: slot, replica) }
         guard isLast else {
             (command.phase, command.dueAt) = (.staging(answer, lock), now + service.settings.slicePause)
             replicator.propose(.several(changes), in: home)
@@ -78,7 +75,7 @@ extension LongCommands {
         let request: RequestID = has(.forgetStagedRequests) ? RequestID(own: version) : command.request.request
         let decision: LogEntry = LogEntry(
             version: version, request: request, timestamp: wallTime, key: command.request.key,
-            change: replica.placed(.several(changes), under: [], in: home), answer: answer.remembered)
+            change: LogEntry.Change.several(changes).placed(under: [], in: home), answer: answer.remembered)
         replicator.propose(decision, in: replica, leadership)
         command.phase = .applying(answer)
         slotLocks.noteEnding(in: home)
@@ -99,10 +96,7 @@ extension LongCommands {
 
     /// Appends an entry that applies or discards the next piece of staged effects.
     func resolveEffects(under lock: SlotLock, _ replica: Replica) {
-        // A walk does not see pending writes. Once it has begun, they change only entries that it has passed.
-        guard replica.isWide || lock.after != nil || replica.log.pendingCount == 0, let version = replica.nextVersion else {
-            return
-        }
+        guard let version = replica.nextVersion else { return }
         let slot: Slot = lock.id.slot
         var (lock, budget, staged): (SlotLock, WalkBudget, [KeyedEntry]) = (
             lock, WalkBudget(entries: service.settings.stagedChangesMax, weight: StagedEffect.changeCount), []
@@ -126,7 +120,7 @@ extension LongCommands {
             // The lock of a further database must not outlast this one because it could not be read.
             guard !integrity.stopIfCorrupt(replica) else { return }
         } else {
-            draft.make(lock.change(in: replica))
+            draft.make(lock.change)
         }
         draft.events = lockTable.longCommand(at: slot)?.takeEvents(countMax: lock.after == nil ? .max : 2 * effects.count)
         // The command has named its garbage already. A piece may show a renamed collection without its head, or with two.
@@ -180,10 +174,10 @@ extension LongCommands {
 }
 
 extension SlotLock {
-    fileprivate func change(in replica: Replica) -> LogEntry.KeyedChange {
+    fileprivate var change: LogEntry.KeyedChange {
         var writer: ByteWriter = ByteWriter()
         writer.write(self)
         return LogEntry.KeyedChange(
-            key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil), slot: replica.label(of: id.slot))
+            key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil), slot: id.slot)
     }
 }

@@ -162,7 +162,7 @@ package final class LongCommands: ServingPart {
         writeSets.showing(own) { _ = writeSets.begin(version, in: command.request.slot, of: replica) }
         own.command = command
         // In a shard of several slots, a write to another database may take that version.
-        if replica.isWide { own.draft.idVersion = reservations.issueTicket(in: replica) }
+        own.draft.idVersion = reservations.issueTicket(in: replica)
         if !procedure.isWrite { own.verifiesEntries = false }
         let (slot, request): (GatedView, RequestID) = (GatedView(own, behind: gate), command.request.request)
         let (holdsKeys, joined): (Bool, JoinedRead?) = (command.heldKeys != nil, command.joinedRead)

@@ -17,7 +17,7 @@ extension ReadPath {
         let changing: SlotSet = slotsWithPendingWrites
         for slot in replicator.ledSlots {
             guard let replica = replicator.replicasBySlot[slot.index], replica.tally(of: slot).keys == 0,
-                replica.isWide ? !changing.contains(slot) : replica.log.pendingCount == 0,
+                !changing.contains(slot),
                 !admission.mayMeetLock(in: slot, replica),
                 holds(read.round, in: replica, unheard: unheard.count)
             else { continue }
@@ -26,10 +26,10 @@ extension ReadPath {
         return .answer(.slots(empty.words))
     }
 
-    /// Of the wide shards that this node leads.
+    /// Of the shards that this node leads.
     private var slotsWithPendingWrites: SlotSet {
         var slots: SlotSet = SlotSet()
-        for replica in replicator.configurations.wideShards.map({ replica($0.shard) }) where replica.leadership != nil {
+        for replica in replicator.configuredReplicas where replica.leadership != nil {
             for entry in replica.log.entries(after: replica.log.commit) {
                 entry.forEachKey(of: replica.shard) { slots.insert($1) }
             }

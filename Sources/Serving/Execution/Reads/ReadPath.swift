@@ -63,7 +63,9 @@ package final class ReadPath: ServingPart {
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, in: request.slot, of: replica) }
-        if case .relocation(let step) = request.operation { return slotLocks.read(step, in: request.slot, of: replica) }
+        if case .lock(.ask(let version, let isDriver)) = request.operation {
+            return slotLocks.answer(about: SlotLock.ID(slot: request.slot, version: version), isDriver: isDriver, replica)
+        }
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }
         guard case .query(let query) = request.operation else { return readEntry(request.key, in: request.slot) }
@@ -171,7 +173,7 @@ package final class ReadPath: ServingPart {
         // Its answer names the position.
         case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
         // It may have read anything.
-        case .procedure, .relocation, .crossSlot: replica.log.position
+        case .procedure, .lock, .crossSlot: replica.log.position
         case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots), .query(.openCut), .query(.closeCut):
             .zero
         default:

@@ -67,7 +67,7 @@ extension WritePath {
             }
             let entry: LogEntry = LogEntry(
                 version: version, request: isOfPrimary ? id.ofPrimary : id, timestamp: wallTime, key: request.key,
-                smallValue: value, in: replica.label(of: request.slot), answer: BriefAnswer())
+                smallValue: value, in: request.slot, answer: BriefAnswer())
             return (entry, BriefAnswer())
         }
     }

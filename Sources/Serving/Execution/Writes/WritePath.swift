@@ -103,7 +103,7 @@ package final class WritePath: ServingPart {
             request.operation, request.key, in: request.slot, version, replica, as: request.request)
         let entry: LogEntry = LogEntry(
             version: version, request: request.request, timestamp: wallTime, key: request.key,
-            change: replica.placed(computation.change, under: request.key, in: request.slot),
+            change: computation.change.placed(under: request.key, in: request.slot),
             answer: computation.answer.remembered)
         return (entry, computation.answer)
     }
@@ -135,7 +135,7 @@ package final class WritePath: ServingPart {
         switch operation {
         case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
         case .mirror(let write): return service.mirror.compute(write, in: slot, version, replica)
-        case .relocation(let step): return slotLocks.compute(step, in: slot, version, replica)
+        case .lock(let step): return slotLocks.compute(step, in: slot, version, replica)
         default:
             let view = writeSets.begin(version, in: slot, of: replica)
             defer { view.draft.end() }
@@ -171,7 +171,7 @@ package final class WritePath: ServingPart {
 
     /// A client's write that needs other shards uses up its id here. Its retry then follows the first attempt even after a merge.
     private func recordsRefusal(of request: ForwardedRequest, _ replica: Replica) -> Bool {
-        request.request.isNamed && service.layout.hasWideShards && !request.operation.isStep
+        request.request.isNamed && !request.operation.isStep
     }
 
     /// Whether a write with an unknown id may have taken effect and been forgotten.
@@ -185,7 +185,7 @@ package final class WritePath: ServingPart {
         }
     }
 
-    /// Before a ring chose `sharding=auto`, a transaction left only the id of its decision.
+    /// A transaction across shards that have merged since may have left only the id of its decision.
     private func mayHaveBeenDecided(_ request: ForwardedRequest, _ replica: Replica) -> Bool {
         let decision: RequestID = request.request.ofDecision
         return !request.operation.isStep

@@ -8,7 +8,7 @@ extension WriteSets {
     @inline(__always)
     func mustSeeHeads(_ replica: Replica) -> Bool {
         replica.tally.spaces.pages | replica.tally.spaces.timers > 0
-            || !watched.isEmpty && (replica.isWide || watched.contains(replica.firstSlot))
+            || !watched.isEmpty
     }
 
     /// Whether a plain SET may take its short route. If so, it counts as an access.
@@ -30,7 +30,7 @@ extension WriteSets {
     /// A write that replaces a flushed key has to count it off (`FlushMarker`).
     @inline(never)
     private func isNew(_ key: UnsafeRawBufferPointer, in slot: Slot, _ replica: Replica) -> Bool {
-        guard let database = Database(of: key, in: slot), database != .zero || replica.isWide else { return true }
+        guard Database(of: key, in: slot) != nil else { return true }
         var isMissing: Bool = false
         return replica.lastPending(of: key, in: slot) == nil && store.look(in: slot, at: key) { isMissing = $0 == nil }
             && isMissing
@@ -39,7 +39,7 @@ extension WriteSets {
     @inline(never)
     private func isNoCollection(_ key: UnsafeRawBufferPointer, in slot: Slot, _ replica: Replica) -> Bool {
         if has(.replaceHeadsUnseen) { return true }
-        if replica.isWide, case let spaces = replica.tally(of: slot).spaces, spaces.pages | spaces.timers == 0,
+        if case let spaces = replica.tally(of: slot).spaces, spaces.pages | spaces.timers == 0,
             !watched.contains(slot)
         {
             return true

@@ -19,7 +19,7 @@ package final class WriteSets: ServingPart {
     func begin(_ version: Version, in slot: Slot, of replica: Replica, isOfCopy: Bool = false) -> ProcedureView {
         let view = view
         view.draft.begin(version, in: slot, at: wallTime, notesEvents: keyEvents.notesEvents)
-        if let wide = replica.wide { view.draft.widen(to: wide.slots, spansRing: replica.spansRing) }
+        view.draft.setSlots(replica.slots, spansRing: replica.spansRing)
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
         view.draft.plainStringBytesMax = service.settings.plainStringBytesMax
@@ -88,7 +88,7 @@ package final class WriteSets: ServingPart {
         let draft = view.draft
         guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica) else { return false }
         keyEvents.note(draft.events, draft.version, in: replica)
-        if blockedClients.areAny(in: draft) {
+        if blockedClients.areAny {
             draft.forEachChanged { if blockedClients.areAny(in: $0.slot) { blockedClients.noteChange(of: $0.name, in: $0.slot) } }
         }
         if draft.mayHaveQuietChanges {
@@ -97,7 +97,7 @@ package final class WriteSets: ServingPart {
         draft.forEachShortLivedKey { watchHistory.noteRemoval(of: Array($0.name), draft.version, in: $0.slot) }
         if draft.makesPages {
             watched.insert(draft.slot)
-            if draft.isWide { draft.forEachChanged { watched.insert($0.slot) } }
+            draft.forEachChanged { watched.insert($0.slot) }
         }
         let changesMarker: Bool =
             draft.hasFlushes && draft.databasesUnderFlush.count { keyspace.updateFlushMarker(of: $0, in: draft, replica) } > 0

@@ -152,7 +152,7 @@ package final class Expirer: ServingPart {
     }
 
     private func remove(_ expiry: Expiry, in slot: Slot) {
-        if replica(slot).isWide, let database = Database(of: expiry.key, in: slot),
+        if let database = Database(of: expiry.key, in: slot),
             !admission.admitsEviction(of: database, in: slot)
         {
             return

@@ -31,7 +31,7 @@ struct DurableSlot {
         position = max((try? progress.read()) ?? .zero, disk.logEnd(of: shard.firstSlot))
     }
 
-    func holds(_ slot: Slot) -> Bool { configuration?.slots?.contains(slot) == true }
+    func holds(_ slot: Slot) -> Bool { configuration?.slots.contains(slot) == true }
 
     /// Whether it knows `present` and nothing of a successor, and has all with which that begins.
     func isAtEase(in present: Configuration) -> Bool {

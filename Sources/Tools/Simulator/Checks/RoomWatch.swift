@@ -49,11 +49,7 @@ struct RoomWatch {
             let space: Space? = Space(of: name, in: slot)
             if space == .staged, new != nil, stagesEffects { return }
             // A transaction took its room when it was prepared.
-            if space == .lock || space == .intents, new == nil,
-                node.process?.service.lockTable.lastUnlock(at: slot) == entry.version
-            {
-                unstages = true
-            }
+            if space == .intents, new == nil { unstages = true }
             if space == .votes { unstages = true }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
             if new?.isCollection == false, space != .pages, Database(of: name, in: slot) != CacheWorkload.database,

@@ -348,7 +348,7 @@ struct SlotModel {
 
 extension Configuration {
     var words: String {
-        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base); slots \(slots.map(Array.init) ?? [])\(receiver.map { "; retired into \($0.slot) at \($0.epoch)" } ?? "")\(parts.map { "; with \($0.shard) at \($0.epoch) up to \($0.end)" }.joined())\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
+        "epoch \(epoch) (\(members.map(\.words).joined(separator: ", ")); base \(base); slots \(Array(slots))\(receiver.map { "; retired into \($0.slot) at \($0.epoch)" } ?? "")\(parts.map { "; with \($0.shard) at \($0.epoch) up to \($0.end)" }.joined())\(repair.map { "; after \($0.after) without \($0.lost.map(\.words))" } ?? ""))"
     }
 }
 

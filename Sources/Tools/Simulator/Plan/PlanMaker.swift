@@ -118,7 +118,7 @@ struct PlanMaker {
         if request.seed % 5 == 2 { settings.serving.feedBytesMax = 20_000 }
         // The workloads' values are short.
         if request.seed % 4 < 2 { settings.serving.patchBytesMin = 1 }
-        settings.serving.relocationEntriesMax = request.seed % 2 == 0 ? 3 : 100
+        settings.serving.walkEntriesMax = request.seed % 2 == 0 ? 3 : 100
         settings.hasSettings = kinds.contains(.settings) || kinds.contains(.cache) || kinds.contains(.convert)
         if kinds.contains(.cache) { settings.cachePolicy = EvictionPolicy(rawValue: UInt8(1 + request.seed % 7)) }
         if kinds.contains(.clock) { settings.skewMax = .seconds(5) }

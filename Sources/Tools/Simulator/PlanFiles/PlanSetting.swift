@@ -76,7 +76,7 @@ struct PlanSetting {
             PlanSetting("backlogBytesMax", \.settings.replication.backlogBytesMax),
             PlanSetting("garbagePagesMax", \.settings.serving.garbagePagesMax),
             PlanSetting("flushedKeysPerWriteMax", \.settings.serving.flushedKeysPerWriteMax),
-            PlanSetting("relocationEntriesMax", \.settings.serving.relocationEntriesMax),
+            PlanSetting("walkEntriesMax", \.settings.serving.walkEntriesMax),
             PlanSetting("stagedChangesMax", \.settings.serving.stagedChangesMax),
             PlanSetting("slice", \.settings.serving.slice),
             PlanSetting("slicePause", \.settings.serving.slicePause),

@@ -29,7 +29,7 @@ final class FeedWorkload: SideWorkload {
 
     func start() {
         clients.send(pause: .milliseconds(40)) { [unowned self] node, token in
-            if let process = node.process, process.replicator.areAllShardsWide {
+            if let process = node.process, process.replicator.knowsAllShards {
                 cursor == nil ? begin(at: process) : poll(process)
             }
             clients.answered(token, with: .notFound)

@@ -258,7 +258,7 @@ extension PeerMessage {
     /// Whether it is worth a line in a trace.
     fileprivate var isTelling: Bool {
         switch self {
-        case .keepAlive, .health, .records, .configurationDigests, .confirmRequest, .leaseRequest, .confirmation, .poll,
+        case .keepAlive, .health, .records, .configurationDigest, .confirmRequest, .leaseRequest, .confirmation, .poll,
             .pollAnswer,
             .awaited,
             .statusRequest, .statusReport, .clockQuestion, .clock:

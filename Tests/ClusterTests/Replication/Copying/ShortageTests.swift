@@ -92,6 +92,7 @@ final class ShortageTests: XCTestCase {
         XCTAssertTrue(isWritten(set(hosts[0])))
         let third = nodes.join(TestNodes.settings(3), through: hosts[0])
         third.store.shortage = .disk
+        nodes.turn(third) { $0.onTick() }
         nodes.run(for: .seconds(5))
         XCTAssertNil(third.readyIn)
         XCTAssertEqual(third.node?.replicator.census.counts.bytes, 0)

@@ -21,11 +21,12 @@ final class StaleDifferenceTests: XCTestCase {
         nodes.run(for: .seconds(1))
         let member = try XCTUnwrap(ring.compactMap { $0.node?.replicator }.first { $0.replica(Slot(key: key)).leadership == nil })
         let replica = member.replica(Slot(key: key))
-        let difference = Difference(entries: [], lacking: [0], through: key, applied: replica.log.commit, tail: nil)
+        let difference = Difference(
+            entries: [], lacking: [0], through: replica.path(of: key, in: Slot(key: key)), applied: replica.log.commit, tail: nil)
         var pull = Pull(source: try XCTUnwrap(replica.configuration?.primary), session: 0, lastHeard: .zero)
         pull.phase = .copying(after: nil, start: nil)
         pull.namedAt = .zero
         member.copier.onDifference(difference, for: replica, pull)
-        return member.tableEntry(key, in: replica.firstSlot) != nil
+        return member.tableEntry(key, in: Slot(key: key)) != nil
     }
 }

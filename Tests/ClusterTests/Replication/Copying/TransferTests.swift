@@ -9,6 +9,7 @@ final class TransferTests: XCTestCase {
     private func ringOfOneWithData(transferRate: Int) -> TestHost {
         var settings = TestNodes.settings(1)
         settings.replication.transferRate = transferRate
+        settings.replication.chunkBytesMax = 1
         let host = nodes.found(settings)
         nodes.run(until: { host.readyIn != nil })
         for key in TestNodes.keys { _ = nodes.ask(host, .set(value: key, ttlMilliseconds: nil), key) }

@@ -128,7 +128,7 @@ final class FlushTests: XCTestCase {
     func test_swap_carriesNoFlushedKey() {
         ring.run("flushdb; set z 1")
         ring.run("set k249 other", in: DatabaseRing.two)
-        guard case .written? = ring.ask(.relocation(.whole(.swap(DatabaseRing.one, DatabaseRing.two)))) else { return XCTFail() }
+        XCTAssertEqual(ring.run("swapdb 1 2"), "+OK")
         XCTAssertEqual(ring.run("keys *; dbsize; get k249"), "*1 k249 :1 other")
         XCTAssertEqual(ring.run("keys *", in: DatabaseRing.two), "*1 z")
     }

@@ -57,27 +57,4 @@ final class CorruptEntryTests: XCTestCase {
         for host in ring { XCTAssertEqual(keys.map { host.store.entry(in: slot, key: $0)?.value }, [[1], [2], [1]]) }
     }
 
-    /// The cut mark is read after the lock has been taken.
-    func test_lock_thatMeetsARottenEntry_leavesTheSlotFree() throws {
-        let databases = [Database(number: 1), Database(number: 2)]
-        let slot = databases[0].slot(of: []), name = databases[0].name(of: key)
-        let ring = nodes.makeRing(3, slots: databases.map { $0.slot(of: []) }.sorted())
-        var token: UInt64 = 1_000
-        func succeeds(_ operation: TorcModel.Operation, _ name: [UInt8] = []) -> Bool {
-            token += 1
-            nodes.turn(ring[0]) { $0.submit(operation, key: name, slot: slot, consistency: .quorum, token: token) }
-            nodes.run(for: .seconds(3))
-            switch ring[0].answers[token] {
-            case .written?, .answer?: return true
-            default: return false
-            }
-        }
-        let swap = TorcModel.Operation.relocation(.whole(.swap(databases[0], databases[1])))
-        XCTAssertTrue(succeeds(.add(1), name) && succeeds(.query(.openCut)) && succeeds(swap))
-        let primary = try XCTUnwrap(ring.first { $0.node?.replicator.replica(slot).leadership != nil })
-        primary.store.rot(CutMark.name(in: slot), in: slot, to: [0])
-        XCTAssertTrue(succeeds(swap))
-        XCTAssertTrue(primary.notices.contains { $0.contains("fails its checksum") }, "\(primary.notices)")
-        XCTAssertTrue(succeeds(.add(1), name))
-    }
 }

@@ -12,8 +12,8 @@ final class DisputeTests: XCTestCase {
     private var slot: Slot { Slot(key: key) }
 
     /// Three nodes with three different copies, and the primary among them.
-    private func differingRing() throws -> (ring: [TestHost], primary: TestHost) {
-        let ring = nodes.makeRing(3)
+    private func differingRing(_ layout: DatabaseLayout = .auto) throws -> (ring: [TestHost], primary: TestHost) {
+        let ring = nodes.makeRing(3) { $0.layout = layout }
         guard case .written = nodes.ask(ring[0], .set(value: [1], ttlMilliseconds: nil), key) else {
             XCTFail("not written")
             return (ring, ring[0])
@@ -56,13 +56,14 @@ final class DisputeTests: XCTestCase {
     }
 
     func test_threeDifferentCopies_takeNoWritesAndNoQuorumReads_andSaySo() throws {
-        let (ring, primary) = try differingRing()
+        let (ring, primary) = try differingRing(.always)
         XCTAssertTrue(nodes.run(until: { self.isStopped(primary) }))
         for host in ring {
             for operation in [Operation.set(value: [2], ttlMilliseconds: nil), .get] {
                 let begin = nodes.now
                 let reason = refusal(nodes.ask(host, operation, key))
-                XCTAssertTrue(reason.hasPrefix("slot \(slot) is stopped: its copies differ, and no digest has"), reason)
+                XCTAssertTrue(
+                    reason.hasPrefix("slot \(nodes.shard(of: slot)) is stopped: its copies differ, and no digest has"), reason)
                 XCTAssertTrue(reason.hasSuffix("see REPAIR"), reason)
                 XCTAssertLessThan(nodes.now.since(begin), .seconds(1))
             }
@@ -70,10 +71,14 @@ final class DisputeTests: XCTestCase {
             XCTAssertEqual(entry.value, [1])
         }
         let waiting = primary.node?.status().waiting ?? []
-        XCTAssertTrue(waiting.contains { $0.what.hasPrefix("agreement of 1 slot") && $0.waitingFor.contains("REPAIR") })
-        let other = try XCTUnwrap(TestNodes.keys.first { Slot(key: $0) != slot })
+        XCTAssertTrue(
+            waiting.contains {
+                $0.what.hasPrefix("agreement of \(primary.node?.replicator.replica(slot).slotCount ?? 0) slot")
+                    && $0.waitingFor.contains("REPAIR")
+            })
+        let other = try XCTUnwrap(TestNodes.keys.first { nodes.shard(of: Slot(key: $0)) != nodes.shard(of: slot) })
         guard case .written = nodes.ask(primary, .set(value: [3], ttlMilliseconds: nil), other) else {
-            return XCTFail("another slot is stopped as well")
+            return XCTFail("another shard is stopped as well")
         }
     }
 
@@ -155,12 +160,13 @@ final class DisputeTests: XCTestCase {
         let (ring, primary) = try differingRing()
         XCTAssertTrue(nodes.run(until: { self.isStopped(primary) }))
         let listed = nodes.words("REPAIR", at: ring[0])
-        XCTAssertTrue(listed.contains("slot \(slot): its copies differ, its primary is \(primary.id)"), listed)
+        XCTAssertTrue(
+            listed.contains("slot \(TestNodes.slots[0]) and 5 more: its copies differ, its primary is \(primary.id)"), listed)
         for host in ring { XCTAssertTrue(listed.contains("\(host.id) has 2 keys up to"), listed) }
         XCTAssertTrue(listed.contains("REPAIR -take NODE"), listed)
         XCTAssertTrue(nodes.words("REPAIR -accept-loss", at: ring[0]).hasPrefix("refused: nothing was done"))
         let done = nodes.words("REPAIR -take \(ring[chosen].id)", at: ring[0])
-        XCTAssertTrue(done.contains("1 slots begin anew"), done)
+        XCTAssertTrue(done.contains("6 slots begin anew"), done)
         XCTAssertTrue(
             nodes.run(until: { Set(ring.map { $0.digest(of: self.slot) }).count == 1 && !self.isStopped(primary) }))
         guard case .written = nodes.ask(ring[0], .set(value: [2], ttlMilliseconds: nil), key) else {

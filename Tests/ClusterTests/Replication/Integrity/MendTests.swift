@@ -23,7 +23,7 @@ final class MendTests: XCTestCase {
 
     /// A member of the slot whose log still has the last write, since the third node is silent; and that one.
     private func memberAndSilentOne() throws -> (TestHost, TestHost) {
-        let ring = nodes.makeRing(3)
+        let ring = nodes.makeRing(3, slots: [slot])
         write(1, at: ring[0])
         XCTAssertTrue(nodes.run(until: { self.nodes.areAtRest(ring) }))
         nodes.run(for: .seconds(1))

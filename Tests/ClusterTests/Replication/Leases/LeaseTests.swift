@@ -39,7 +39,8 @@ final class LeaseTests: XCTestCase {
         nodes.run(for: .milliseconds(30))
         let cut = Cut(number: try XCTUnwrap(leader.node?.replicator.wallTime.milliseconds))
         func isAnsweredInItsTurn() -> Bool {
-            defer { nodes.run(for: .milliseconds(10)) }
+            // The first read marks the shard, and waits for that write.
+            defer { nodes.run(for: .milliseconds(30)) }
             let token = nodes.submit(leader, .query(.page(after: nil, cut: cut)), key)
             return leader.answers[token] != nil
         }

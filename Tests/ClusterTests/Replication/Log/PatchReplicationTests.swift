@@ -10,7 +10,7 @@ final class PatchReplicationTests: XCTestCase {
     private let slot = DatabaseRing.slot
 
     private func makeRing(_ change: (inout NodeSettings) -> Void = { _ in }) -> DatabaseRing {
-        let ring = DatabaseRing(change)
+        let ring = DatabaseRing(slots: [slot], change)
         ring.run("setrange k 5000 x")
         ring.nodes.run(for: .milliseconds(200))
         return ring

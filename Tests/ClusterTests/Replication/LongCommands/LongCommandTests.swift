@@ -45,9 +45,7 @@ final class LongCommandTests: XCTestCase {
     }
 
     private func replica(_ host: TestHost) -> Replica? { host.node?.replicator.replica(slot) }
-    private var phase: LongCommand.Phase? {
-        replica(hosts[0]).flatMap { hosts[0].node?.service.lockTable.longCommand(at: $0.firstSlot)?.phase }
-    }
+    private var phase: LongCommand.Phase? { hosts[0].node?.service.lockTable.longCommand(at: slot)?.phase }
 
     private func fill(_ count: Int) -> String {
         "for i = 1, \(count) do redis.call('incr', 'k' .. i) end return ('x'):rep(300) .. redis.call('get', 'k1')"
@@ -126,7 +124,7 @@ final class LongCommandTests: XCTestCase {
     }
 
     func test_stagedLargeValues_behindSlowDisks_areWaitedFor() {
-        let text = "for i = 1, 2 do redis.call('setrange', 'large' .. i, 15000000, 'x') end"
+        let text = "for i = 1, 2 do redis.call('set', 'large' .. i, ('x'):rep(20000000)) end"
         XCTAssertNotNil(outcomeBehindSlowDisks(text)?.procedureReply)
     }
 
@@ -204,7 +202,7 @@ final class LongCommandTests: XCTestCase {
         let expected = (0..<5_001).map { Array("k\($0)".utf8) }
         for part in [expected.dropLast(), expected.suffix(1)] {
             service.keyEvents.note(
-                part.map { NameEvent(kind: .set, name: database.name(of: $0)) }, replica.log.commit, in: replica)
+                part.map { NameEvent(kind: .set, name: database.name(of: $0), slot: slot) }, replica.log.commit, in: replica)
         }
         repeat {
             let before = keys.count

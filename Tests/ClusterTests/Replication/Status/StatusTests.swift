@@ -23,7 +23,7 @@ final class StatusTests: XCTestCase {
                 replicator.reporter.advance(&walk, slotsMax: Slot.count)
                 let said = Set(walk.waiting.values.flatMap { $0.values.joined() })
                 let waiting = Set(
-                    replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.map(\.firstSlot))
+                    replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.flatMap(\.slots))
                 XCTAssertEqual(said, waiting)
                 states.insert(waiting.isEmpty)
             }
@@ -44,10 +44,15 @@ final class StatusTests: XCTestCase {
         XCTAssertEqual(states, [true, false])
     }
 
-    func test_thousandsOfSlotsThatChanged_areLookedAtInSeveralTurns_andAllAreCounted() throws {
-        let first = nodes.found(slots: Array(Slot.all))
-        nodes.run(for: .seconds(1))
+    func test_thousandsOfShardsThatChanged_areLookedAtInSeveralTurns_andAllAreCounted() throws {
+        let count = 2_048
+        let ring = OldFolders(count: 1, slots: Slot.all.prefix(count))
+        try ring.start()
+        let (nodes, first) = (ring.nodes, ring.nodes.hosts[0])
         let node = try XCTUnwrap(first.node)
+        XCTAssertTrue(nodes.run(until: { node.replicator.census.counts.open == count }))
+        let shards = node.replicator.configurations.shards.count
+        XCTAssertGreaterThan(shards, 1_024)
         node.replicator.census.onNewTargets(for: node.replicator.configurations.shards)
         var answers: [NodeStatus] = []
         var turns = 0
@@ -57,8 +62,8 @@ final class StatusTests: XCTestCase {
             nodes.turn(first) { _ in }
             turns += 1
         }
-        XCTAssertEqual(turns, Slot.count / 512 + 1)
+        XCTAssertEqual(turns, shards / 512 + 1)
         XCTAssertEqual(answers, [node.status()])
-        XCTAssertEqual(answers.first?.leads, UInt32(Slot.count))
+        XCTAssertEqual(answers.first?.leads, UInt32(count))
     }
 }

@@ -79,7 +79,7 @@ final class StreamTests: XCTestCase {
                 check(pieces)
                 severalPieces += pieces.count > 1 ? 1 : 0
                 let entries = pieces.joined().compactMap(\.entry)
-                XCTAssertEqual(entries.map(\.key), pairs.map(\.key), "round \(round)")
+                XCTAssertEqual(entries.map { $0.withSmallValue { key, _ in Array(key) } }, pairs.map(\.key), "round \(round)")
                 XCTAssertEqual(entries.map { $0.withSmallValue { Array($1) } }, pairs.map(\.value), "round \(round)")
             }
             let last = Dictionary(pairs.map { ($0.key, $0.value) }, uniquingKeysWith: { $1 })
@@ -125,7 +125,7 @@ final class StreamTests: XCTestCase {
         }
         let isForgotten = { self.nodes.hosts.allSatisfy { (try? self.replica($0))?.log.start == version } }
         XCTAssertTrue(nodes.run(until: isForgotten, within: .milliseconds(200)))
-        let position = ShardPosition(shard: slot.shard, epoch: version.epoch, position: version)
+        let position = ShardPosition(shard: nodes.shard(of: slot), epoch: version.epoch, position: version)
         XCTAssertEqual(settled, [position, position])
         XCTAssertEqual(others, 0, "that says it all")
         for host in nodes.hosts { XCTAssertEqual(host.store.table(of: slot)[key]?.version, version) }
@@ -176,7 +176,7 @@ final class StreamTests: XCTestCase {
         XCTAssertTrue(nodes.run(until: { replica.log.pendingCount == 3 }, within: .milliseconds(100)))
         let versions = replica.log.entries(after: start).map(\.version)
         func settle(_ position: Version, epoch: Epoch, by host: TestHost) {
-            let settled = ShardPosition(shard: slot.shard, epoch: epoch, position: position)
+            let settled = ShardPosition(shard: nodes.shard(of: slot), epoch: epoch, position: position)
             nodes.turn(member) { $0.onMessage(.settled([settled]), from: host.id) }
         }
         func check(_ count: Int, _ what: String, line: UInt = #line) {

@@ -60,7 +60,7 @@ final class LoneNodeTests: XCTestCase {
             XCTAssertEqual(quick.store.table(of: slot).mapValues(\.value), slow.store.table(of: slot).mapValues(\.value))
             var tally = Tally(of: slot)
             for (key, entry) in quick.store.table(of: slot) { tally.add(entry, key: key) }
-            XCTAssertEqual(quick.node?.replicator.replica(slot).tally, tally)
+            XCTAssertEqual(quick.node?.replicator.tally(of: slot), tally)
         }
         XCTAssertEqual(quick.node?.service.exceededBounds.map(\.what), [])
     }
@@ -119,32 +119,6 @@ final class LoneNodeTests: XCTestCase {
             return XCTFail("not written")
         }
         XCTAssertGreaterThan(next, try XCTUnwrap(versions.max()))
-    }
-
-    /// A lone node of 0.2.0 wrote to its table first, and stored the shard's progress a second later.
-    func test_tableAheadOfItsProgress_isRecountedAtStartup() throws {
-        let host = alone(quick: true)
-        let key = TestNodes.keys[0], slot = Slot(key: key)
-        _ = nodes.ask(host, .set(value: [1], ttlMilliseconds: nil), key)
-        let version = try XCTUnwrap(host.node?.replicator.replica(slot).nextVersion)
-        let entry = Entry(.plain([2]), version: version, timestamp: Timestamp(milliseconds: 1), expiry: nil)
-        host.store.put(entry, key: key, in: slot)
-        let other = try XCTUnwrap(TestNodes.keys.first { Slot(key: $0) != slot }), otherSlot = Slot(key: other)
-        let expiring = Entry(
-            .plain([3]), version: try XCTUnwrap(host.node?.replicator.replica(otherSlot).nextVersion),
-            timestamp: Timestamp(milliseconds: 1), expiry: Timestamp(milliseconds: UInt64(TestNodes.epoch) + 20_000))
-        host.store.put(expiring, key: other, in: otherSlot)
-        _ = host.store.commit(mustSync: true)
-        nodes.kill(host)
-        let again = try nodes.restart(host)
-        var tally = Tally(of: slot)
-        tally.add(entry, key: key)
-        XCTAssertEqual(again.node?.replicator.replica(slot).log.commit, version)
-        XCTAssertEqual(again.node?.replicator.replica(slot).tally, tally)
-        XCTAssertEqual(nodes.ask(again, .get, key), .found(entry))
-        XCTAssertEqual(nodes.ask(again, .get, other), .found(expiring))
-        XCTAssertTrue(nodes.run(until: { again.store.table(of: otherSlot).isEmpty }), "the new key expires")
-        XCTAssertEqual(again.node?.replicator.replica(otherSlot).tally, Tally(of: otherSlot))
     }
 
     func test_nodesThatJoin_getIt_andFromThenOnWritesWaitForThem() throws {
@@ -223,19 +197,6 @@ final class LoneNodeTests: XCTestCase {
         nodes.turn(host) { _ in host.take([(TestNodes.keys[0], [1]), (TestNodes.keys[0], nil)], at: .one, token: 100) }
         XCTAssertTrue(nodes.run(until: { host.answers[101] != nil }))
         XCTAssertEqual(host.answers[101].map(kind), "found [1]")
-    }
-
-    func test_partsOfOneCommand_areAllAppended_evenIfTheTurnBecomesLong() {
-        var isLong = false
-        nodes.turn(alone(quick: false)) { node in
-            node.service.executor.isTurnLong = { isLong }
-            let isSubmitted = node.coordinator.submitTogether(in: TestNodes.slots) {
-                isLong = true
-                XCTAssertFalse(node.service.executor.isTurnLong())
-            }
-            XCTAssertTrue(isSubmitted)
-            XCTAssertFalse(node.coordinator.submitTogether(in: TestNodes.slots) { XCTFail("the turn is long") })
-        }
     }
 
     /// What its client may send again is remembered.

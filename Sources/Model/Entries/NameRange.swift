@@ -3,5 +3,4 @@ package enum NameRange: Equatable, Sendable {
     case name([UInt8])
     /// Nil: the keys of database 0.
     case space(Space?)
-    case pages(CollectionID)
 }

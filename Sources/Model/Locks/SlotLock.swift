@@ -1,5 +1,5 @@
-/// The entry by which a slot belongs to a `Relocation`, a cross-slot transaction, or the staged effects of a long command. While it is
-/// there the primary serves nobody else.
+/// The record by which a slot belongs to a cross-slot transaction, or to the staged effects of a long command. While it is there the
+/// leader serves nobody else.
 package struct SlotLock: Equatable, Sendable {
     /// No two locks ever have the same, so a step that comes late or twice finds none.
     package struct ID: Hashable, Sendable {
@@ -12,7 +12,7 @@ package struct SlotLock: Equatable, Sendable {
             self.version = version
         }
 
-        /// Of the entry that lists the other locks of a relocation, from its decision until they have all heard of that.
+        /// Of the entry that lists the other locks of a transaction, from its decision until they have all heard of that.
         package var nameOfDecision: [UInt8] {
             withUnsafeBytes(of: version.rawValue.bigEndian) { Space.decisions.name(of: $0, in: slot) }
         }
@@ -23,8 +23,8 @@ package struct SlotLock: Equatable, Sendable {
         }
     }
 
-    ///     open ──▶ committed: keys that leave are removed, staged ones put in place ──▶ (gone)
-    ///       └────▶ aborted: staged keys are removed ──────────────────────────────────────▲
+    ///     open ──▶ committed: the staged effects are applied ──▶ (gone)
+    ///       └────▶ aborted: they are removed ──────────────────────▲
     package enum State: UInt8, Sendable {
         // The numbers are on disk: do not change them.
         case open = 1
@@ -42,15 +42,15 @@ package struct SlotLock: Equatable, Sendable {
     package let id: ID
     /// Where it is decided.
     package let home: ID
-    /// Nil: what is staged are the effects of a command (`StagedEffect`).
+    /// Set only in a lock from a data format before 18 (`StoredRelocations`).
     package let relocation: Relocation?
     package var intent: Intent?
     package var state = State.open
-    /// How many of `ranges` are done, and how far the next one.
+    /// How far the lock is resolved: the ranges of names that are done, and the last name of the next one.
     package var rangesDone: UInt8 = 0
     package var after: [UInt8]?
 
-    package init(_ id: ID, home: ID, for relocation: Relocation?) {
+    package init(_ id: ID, home: ID, relocation: Relocation? = nil) {
         self.id = id
         self.home = home
         self.relocation = relocation
@@ -60,10 +60,4 @@ package struct SlotLock: Equatable, Sendable {
 
     package static func name(in slot: Slot) -> [UInt8] { Space.lock.name(of: [], in: slot) }
 
-    /// What has to be gone through before it goes.
-    package var ranges: [NameRange] {
-        guard let relocation, state == .committed else { return [.space(.staged)] }
-        if case .copy = relocation { return [.space(.staged)] }
-        return relocation.sources(in: id.slot) + [.space(.staged)]
-    }
 }

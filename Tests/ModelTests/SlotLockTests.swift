@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import XCTest
 
-final class RelocationTests: XCTestCase {
+final class SlotLockTests: XCTestCase {
     private let (one, two) = (Database(number: 1), Database(number: 2))
 
     private func checkWire<Value: WireFormat & Equatable>(_ value: Value) throws {
@@ -19,25 +19,23 @@ final class RelocationTests: XCTestCase {
     func test_stepsAndLocks_onTheWire_comeBackWholeOrNotAtAll() throws {
         let (version, place) = (Version(rawValue: 9), Relocation.Place([1], in: one))
         let id = SlotLock.ID(slot: place.slot, version: version)
-        let steps: [RelocationStep] = [
-            .whole(.swap(one, two)), .lock(.move(place, to: .init([], in: .zero)), home: id),
-            .lock(.copy(place, to: .init([2], in: two), replaces: true), home: nil),
-            .read(version, .name([3]), after: nil), .read(version, .space(nil), after: []),
-            .read(version, .pages(CollectionID(version: version, number: 4)), after: [5]),
-            .stage(version, [.init(key: place.stagedName, change: .set(.plain([6]), expiry: nil))]),
-            .commit(version, others: [id]), .abort(version), .forget(version), .ask(version, isDriver: true),
-        ]
+        let steps: [LockStep] = [.commit(version), .abort(version), .forget(version), .ask(version, isDriver: true)]
         for step in steps { try checkWire(step) }
-        var lock = SlotLock(id, home: id, for: .swap(.zero, two))
-        (lock.state, lock.rangesDone, lock.after) = (.committed, 1, [7])
-        try checkWire(lock)
+        for relocation in [
+            nil, Relocation.swap(.zero, two), .move(place, to: .init([], in: .zero)),
+            .copy(place, to: .init([2], in: two), replaces: true),
+        ] {
+            var lock = SlotLock(id, home: id, relocation: relocation)
+            (lock.state, lock.rangesDone, lock.after) = (.committed, 1, [7])
+            try checkWire(lock)
+        }
     }
 
     func test_stagedName_ofAnyKey_saysItsPlaceAndIsHiddenFromClients() {
         for database in [.zero, one, Database(number: 255)] {
             for key in [[], Array("{db1}".utf8), [UInt8](repeating: 0xFF, count: Limits.keyBytesMax)] {
                 let place = Relocation.Place(key, in: database)
-                XCTAssertEqual(Relocation.Place(stagedAs: place.stagedName, in: place.slot), place)
+                XCTAssertEqual(Relocation.Place(stagedAs: place.stagedName, in: place.slot, layout: .sharded), place)
                 XCTAssertNil(Database(of: place.stagedName, in: place.slot))
                 XCTAssertFalse(Space.staged.end(in: place.slot).lexicographicallyPrecedes(place.stagedName))
             }
