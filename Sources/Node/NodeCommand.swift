@@ -31,7 +31,7 @@ enum NodeCommand {
                 .value(
                     "sharding", "auto|always|never", \.sharding, .name,
                     "auto: a new ring has one log, as a single Redis, while every node has every key; always (and with "
-                        + "-redis-cluster): a log for each slot; never: one log at any size"
+                        + "-redis-cluster): every node leads a share of the slots; never: one log at any size"
                 ),
                 .value(
                     "cluster-commands", "auto|yes|no", \.clusterCommands, .name,

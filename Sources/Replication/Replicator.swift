@@ -221,7 +221,6 @@ package final class Replicator {
     package var knowsAllShards: Bool { configurations.slots.count == settings.slotCount }
 
     func configurationDigest() -> UInt64 { configurations.digest() }
-    func interned(_ members: [Member]) -> [Member] { configurations.shared(members) }
 
     /// The ring records have changed.
     package func onTargets(_ targets: Targets) {

@@ -26,7 +26,7 @@ package enum PeerMessage: Equatable, Sendable {
     case memberState(MemberState)
     /// The sender is about to stop: no lead is for it, though the targets may say so.
     case stopping
-    /// Whether the sender is still loading its data, so that another member should lead. Only rings with wide shards send it.
+    /// Whether the sender is still loading its data, so that another member should lead.
     case loading(Bool)
     /// What the sender has no room for; nil: it has room again.
     case shortage(Shortage?)

@@ -101,13 +101,6 @@ package struct Deque<Element>: ~Copyable {
 
     // MARK: Fetching from memory ahead of time
 
-    /// Has the place of an element, or of the one that will be appended next, fetched from memory.
-    @inlinable @inline(__always)
-    package func prefetch(_ index: Int) {
-        guard let place = place(UInt32(index)) else { return }
-        torc_prefetch(place)
-    }
-
     /// Where the object begins that an element is, or begins with a reference to; nil: there is no such element.
     @inlinable @inline(__always)
     package func reference(at index: Int) -> UnsafeRawPointer? {
@@ -118,6 +111,7 @@ package struct Deque<Element>: ~Copyable {
     /// For a loop that is at `index`: prefetches the object of an element that it will reach a few steps later.
     @inlinable @inline(__always)
     package func prefetchObject(following index: Int) {
-        if let object = reference(at: index + 8) { ObjectPlaces.prefetch(object, lines: 4) }
+        guard let object = reference(at: index + 8) else { return }
+        for line in 0..<4 { torc_prefetch(object + line * 64) }
     }
 }

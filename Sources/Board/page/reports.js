@@ -26,7 +26,7 @@ class Poller {
     }
 }
 
-/** A table with a note under it. A column is {title, cell, isNumber, isWide}, and a cell is text or an element. */
+/** A table with a note under it. A column is {title, cell, isNumber, isLong}, and a cell is text or an element. */
 class ReportTable {
     constructor(section, columns) {
         Object.assign(this, {section, columns, body: make('tbody'), note: make('p', {className: 'facts'}, 'Asking the nodes …')});
@@ -36,7 +36,7 @@ class ReportTable {
         section.append(this.frame, this.note);
     }
 
-    static classOf(column) { return column.isNumber ? 'number' : column.isWide ? 'wide' : ''; }
+    static classOf(column) { return column.isNumber ? 'number' : column.isLong ? 'wide' : ''; }
 
     get isInView() {
         const {top, bottom} = this.section.getBoundingClientRect();
@@ -75,14 +75,14 @@ function nameCell(text, database, properties = null) {
 /** - onKey: gets the database and the name of a key that was clicked. */
 function makeReports(onKey) {
     const keyColumn = {
-        title: 'Key', isWide: true,
+        title: 'Key', isLong: true,
         cell: ({key, database, truncated}) => nameCell(printable(key) + (truncated ? '…' : ''), database, truncated ? null : {value: `${database} ${key}`, onclick: () => onKey(database, key)}),
     };
     const rate = number => number > 0 && number < 1 ? '< 1' : count(number);
     const nodes = new ReportTable($('#links'), [
         {title: 'Node', cell: node => node.id},
         {title: 'Disk sync', cell: node => micros(node.sync_us), isNumber: true},
-        {title: 'Round trip to', cell: node => node.round_trips.map(trip => `${trip.to} ${micros(trip.us)}`).join(' · ') || '–', isWide: true},
+        {title: 'Round trip to', cell: node => node.round_trips.map(trip => `${trip.to} ${micros(trip.us)}`).join(' · ') || '–', isLong: true},
     ]);
     const hot = new ReportTable($('#hot'), [
         keyColumn,
@@ -92,13 +92,13 @@ function makeReports(onKey) {
     const slow = new ReportTable($('#commands'), [
         {title: 'Time', cell: command => moment(command.time_ms)},
         {title: 'Took', cell: command => micros(command.duration_us), isNumber: true},
-        {title: 'Command', cell: command => nameCell(command.arguments.map(printable).join(' '), command.database), isWide: true},
+        {title: 'Command', cell: command => nameCell(command.arguments.map(printable).join(' '), command.database), isLong: true},
         {title: 'Node', cell: command => command.node},
         {title: 'Client', cell: command => command.client},
     ]);
     const largest = new ReportTable($('#largest'), [keyColumn, {title: 'Type', cell: key => key.type}, {title: 'Size', cell: key => bytes(key.bytes), isNumber: true}]);
     const prefixes = new ReportTable($('#prefixes'), [
-        {title: 'Prefix', cell: item => nameCell(item.prefix ? `${printable(item.prefix)}*` : '(no prefix)', item.database), isWide: true},
+        {title: 'Prefix', cell: item => nameCell(item.prefix ? `${printable(item.prefix)}*` : '(no prefix)', item.database), isLong: true},
         {title: 'Keys', cell: item => count(item.estimated_keys), isNumber: true},
         {title: 'Of all keys', cell: item => percent(item.keyShare), isNumber: true},
         {title: 'Size', cell: item => bytes(item.estimated_bytes), isNumber: true},

@@ -2,12 +2,10 @@ import TorcModel
 
 /// Which shards have a configuration that is known here, who leads each of them, and which have changed.
 ///
-/// Invariants: a shard is led by the leader of the latest configuration that is known; shards with the same members share the
-/// list.
+/// Invariant: a shard is led by the leader of the latest configuration that is known.
 package struct ConfigurationIndex {
     private static let firstShards: [ShardID] = Slot.all.map(ShardID.init(startingAt:))
 
-    private var lists = MemberLists()
     /// The shards whose configuration is known. Soon after a start, that is all of them.
     package private(set) var shards = ShardSet()
     /// The slots of those shards.
@@ -39,7 +37,7 @@ package struct ConfigurationIndex {
         epochs[replica.shard.index] = configuration.epoch
         highestEpoch = max(highestEpoch, configuration.epoch)
         (knownDigest, knownLedSlots) = (nil, nil)
-        replica.configuration = lists.shared(configuration)
+        replica.configuration = configuration
     }
 
     private mutating func add(_ new: SlotSet, of shard: ShardID) {
@@ -87,8 +85,6 @@ package struct ConfigurationIndex {
         knownDigest = digest
         return digest
     }
-
-    mutating func shared(_ members: [Member]) -> [Member] { lists.shared(members) }
 
     mutating func noteChange(of shard: ShardID) { changed.insert(shard) }
     mutating func forgetChanges() { changed = ShardSet() }

@@ -87,13 +87,6 @@ struct RememberedRequests: ~Copyable {
         return start
     }
 
-    /// Prefetches the oldest item and the memory for the next one.
-    @inline(__always)
-    func prefetchEnds() {
-        items.prefetch(0)
-        items.prefetch(count)
-    }
-
     private static func whole(_ item: Item, _ other: BriefAnswer?) -> RememberedRequest {
         RememberedRequest(
             request: item.request, version: item.version, timestamp: item.timestamp,

@@ -144,16 +144,6 @@ package final class RequestTable {
         if let old { drop(old) }
     }
 
-    // MARK: Prefetching (`Replicator.forEachPrefetched`)
-
-    /// - Parameter table: the address of a `RequestTable`.
-    @inline(__always)
-    static func prefetch(_ table: UnsafeRawPointer) {
-        Unmanaged<RequestTable>.fromOpaque(table)._withUnsafeGuaranteedRef {
-            $0.requests.prefetchEnds()
-        }
-    }
-
     /// Removes the requests of writes beyond `version`.
     package func undo(after version: Version) {
         while let latest = requests.latestVersion, latest > version { _ = requests.removeLast() }

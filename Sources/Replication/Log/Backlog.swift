@@ -4,8 +4,6 @@ import TorcModel
 ///
 /// A member that has missed trimmed entries must compare its whole shard. So the limit grows with the node's largest shard.
 struct Backlog {
-    /// A shard's memory is prefetched this many runs before its removal.
-    private static let aheadBy = 16
     /// The limit is this fraction of the largest shard, within `limits`.
     private static let shardFraction: UInt64 = 4
 
@@ -42,15 +40,12 @@ struct Backlog {
     }
 
     /// Removes the oldest runs until the rest fit into `bytesMax`.
-    /// - Parameters:
-    ///   - prefetch: gets each shard shortly before `remove` does.
-    ///   - remove: gets the last entry of each run, which may have been trimmed already.
-    mutating func shrink(prefetch: (ShardID) -> Void, remove: (ShardID, Version) -> Void) {
+    /// - Parameter remove: gets the last entry of each run, which may have been trimmed already.
+    mutating func shrink(remove: (ShardID, Version) -> Void) {
         while bytes > bytesMax, head < runs.count {
             let oldest = runs[head]
             head += 1
             bytes -= oldest.size
-            if head + Self.aheadBy < runs.count { prefetch(runs[head + Self.aheadBy].shard) }
             remove(oldest.shard, oldest.version)
         }
         guard head > 1_024, head * 2 > runs.count else { return }

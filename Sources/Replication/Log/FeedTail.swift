@@ -34,7 +34,7 @@ package final class FeedTail: ReplicationPart {
     func add(_ entry: LogEntry, of shard: ShardID) {
         entries?.add(entry, of: shard)
         guard entries?.bytes ?? 0 > Self.bytesMax + Self.stepBytes else { return }
-        entries?.shrink(prefetch: { _ in }, remove: { released[$0.index] = $1 })
+        entries?.shrink { released[$0.index] = $1 }
     }
 
     /// How far the shard's log may be trimmed, up to `version`.

@@ -22,7 +22,7 @@ extension Replicator {
 
     /// Commits are computed at the end of the turn, once for all members' acknowledgements.
     func onAcknowledgements(_ list: [ShardPosition], from member: Member) {
-        forEachPrefetched(list, isBrief: true) { onAcknowledgement($0, from: member) }
+        for acknowledgement in list { onAcknowledgement(acknowledgement, from: member) }
     }
 
     private func onAcknowledgement(_ acknowledgement: ShardPosition, from member: Member) {
@@ -38,7 +38,7 @@ extension Replicator {
     /// Looks at the shards of which members have acknowledged something.
     package func commitAcknowledged() {
         guard !acknowledged.isEmpty else { return }
-        forEachPrefetched(acknowledged.take()) { updateCommit(of: replica($0.shard)) }
+        forEachPrefetched(acknowledged.take(), shard: { $0 }) { updateCommit(of: replica($0)) }
     }
 
     /// Commits what a majority of the complete members has, and tells the delegate.

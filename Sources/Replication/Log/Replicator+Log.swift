@@ -217,10 +217,10 @@ extension Replicator {
     /// - Returns: false, having done nothing, if the old record must be read first.
     func putInPlace(_ entry: PlainEntry, key: UnsafeRawBufferPointer, in slot: Slot, of replica: Replica) -> Bool {
         var expiry: Timestamp?
-        guard replica.integrityWork?.scrub?.followsWritesInPlace != false else { return false }
+        guard !replica.isScrubbing || replica.scrub?.followsWritesInPlace == true else { return false }
         // A scrub takes minutes in a large shard: what it has counted already must follow the write.
         var (tally, counted): (Tally, Tally?) = (
-            replica.tally(of: slot), replica.integrityWork?.scrub?.tally(ifCounted: key, in: slot)
+            replica.tally(of: slot), replica.isScrubbing ? replica.scrub?.tally(ifCounted: key, in: slot) : nil
         )
         let isPut: Bool = store.exchange(
             entry, key: key, in: slot,
@@ -235,7 +235,7 @@ extension Replicator {
             })
         guard isPut else { return false }
         replica.setTally(tally)
-        if let counted { replica.integrityWork?.scrub?.tally = counted }
+        if let counted { replica.scrub?.tally = counted }
         if reportsChanges { delegate?.onPut(key, by: entry.version, in: slot) }
         noteExpiry(from: expiry, to: entry.expiry, in: slot)
         batch.noteChange()
@@ -285,7 +285,7 @@ extension Replicator {
     /// Runs at each commit, so that the bound always holds.
     func boundBacklog() {
         guard backlog.bytes > backlog.bytesMax else { return }
-        backlog.shrink(prefetch: prefetchLog) { trim(replica($0), through: $1, isFull: true) }
+        backlog.shrink { trim(replica($0), through: $1, isFull: true) }
     }
 
     /// Deletes the shard's data. Its configuration and promises stay.

@@ -22,7 +22,7 @@ package struct ShardLog: ~Copyable {
     /// How far the log is durable.
     package private(set) var durable: Version
     private var entries = Deque<LogEntry>()
-    /// The number of committed entries. It has 32 bits to keep the 16,384 logs small.
+    /// The number of committed entries.
     private var committedCount = UInt32(0)
     private var pendingSize = UInt32(0)
     private var latest = LatestPending()
@@ -161,24 +161,11 @@ package struct ShardLog: ~Copyable {
             pending -= 1
             start = first
         }
-        // Most logs are empty most of the time, and should hold no memory then.
+        // An idle shard should not keep the memory of its busiest moment.
         entries.shrinkIfEmpty()
     }
 
-    // MARK: Fetching from memory, each step after the one before (`Replicator.forEachPrefetched`)
-
-    @inline(__always)
-    func prefetch() {
-        entries.prefetch(pending)
-        entries.prefetch(entries.count)
-    }
-
-    @inline(__always)
-    func prefetchNextCommit() {
-        guard let entry = entries.reference(at: pending) else { return }
-        ObjectPlaces.prefetch(entry, lines: 4)
-    }
-
+    /// The first change that the next commit will make.
     @inline(__always)
     var nextCommit: ChangeView? { pending < entries.count ? firstChange(ofEntry: pending) : nil }
 

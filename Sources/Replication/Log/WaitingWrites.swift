@@ -19,10 +19,6 @@ package struct WaitingWrites: ~Copyable {
 
     package var isEmpty: Bool { quorum.isEmpty && others.isEmpty }
 
-    /// Has the next one fetched from memory (`Replicator.forEachPrefetched`).
-    @inline(__always)
-    func prefetch() { quorum.prefetch(0) }
-
     package mutating func insert(_ write: WaitingWrite) {
         guard write.consistency == .quorum else { return others.append(write) }
         // A retry waits next to its first attempt.

@@ -56,7 +56,7 @@ package final class ReadReplicas: ReplicationPart {
             questions.removeAll { $0.node == question.node }
             guard let reader = replicator.peers[question.node], reader.isConnected, let member = reader.member else { continue }
             var followed = ShardSet()
-            replicator.forEachPrefetched(Array(replicator.configurations.led.shards(of: me)), isBrief: true) { shard in
+            for shard in replicator.configurations.led.shards(of: me) {
                 let replica: Replica = replica(shard)
                 if follows(member, replica, question.round), hasCommittedReplies(before: question, in: replica) {
                     followed.insert(shard)

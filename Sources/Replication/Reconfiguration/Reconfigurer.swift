@@ -52,7 +52,7 @@ package final class Reconfigurer: ReplicationPart {
     private func isUneventful(_ replica: Replica, _ leadership: Leadership) -> Bool {
         !replicator.census.unsettled.contains(replica.shard) && now < replica.nextDigestCheckAt && !replicator.isStopping
             && replicator.targets.readers.isEmpty && !fitness.isDegraded(me.node)
-            && replica.sparse == nil && leadership.sparse == nil && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
+            && replica.isIdle && leadership.isIdle && leadership.flows.allSatisfy { $0.isMember && $0.isDeclared }
             && !isEpochSpent(in: replica) && delegate?.isIdle(replica) != false
     }
 

@@ -1,4 +1,3 @@
-import CTorcProcessor
 import TorcBase
 import TorcModel
 import TorcWire
@@ -23,7 +22,6 @@ package final class Leadership {
     package var waiting = WaitingWrites()
     /// The last version that every member was known to have durably.
     var stable = Version.zero
-    var sparse: SparseLeadershipState?
     package internal(set) var earlyWindow: EarlyWindow = EarlyWindow()
     /// The leader's digest when it opened, before any write of its epoch. Other copies at that position must match it.
     var opened: Vouch?
@@ -33,6 +31,18 @@ package final class Leadership {
     var becameCorrupt = false
     /// Whether the ballot that belongs to the leader of the epoch has been used.
     var hasProposed = false
+    /// The leader's digest when all members' digests were found equal. Other copies at that position must match it.
+    var proven: Vouch?
+    /// How this node got the shard, and since when it has been closed. Cleared when the shard opens.
+    var reconfiguration: (kind: ReconfigurationTimes.Kind, since: Instant)?
+    /// When the leader first heard that a member is sealed.
+    var heardSealed: Instant? { didSet { replica.unsettle() } }
+    /// The change of shape for which the shard is closing. A union lists the parts as they were when they closed.
+    var reshaping: Reshaping?
+    /// True if a retired shard waits for this epoch to end.
+    var mustRenew: Bool = false
+    var splitWantedSince: Instant?
+    var nextPlanAt: Instant = .zero
     let budget: EpochBudget
 
     /// The owner.
@@ -46,6 +56,12 @@ package final class Leadership {
 
     package var isOpening: Bool { if case .opening = phase { true } else { false } }
     package var isClosing: Bool { if case .closing = phase { true } else { false } }
+
+    /// True if no change of the configuration has been planned or heard of.
+    var isIdle: Bool {
+        reconfiguration == nil && heardSealed == nil && nextPlanAt == .zero && proven == nil && reshaping == nil && !mustRenew
+            && splitWantedSince == nil
+    }
 
     /// Whether the member has declared itself complete and unsealed on this connection.
     func isDeclared(_ member: Member) -> Bool { flow(to: member)?.isDeclared ?? false }
@@ -62,25 +78,4 @@ package final class Leadership {
 
     func flow(to member: Member) -> Flow? { flows.first { $0.member == member } }
 
-    // MARK: Prefetching (`Replicator.forEachPrefetched`)
-
-    /// - Parameter leadership: the address of a `Leadership`.
-    @inline(__always)
-    static func prefetch(_ leadership: UnsafeRawPointer) {
-        Unmanaged<Leadership>.fromOpaque(leadership)._withUnsafeGuaranteedRef {
-            torc_prefetch(ObjectPlaces.place(in: &$0.flows))
-            $0.waiting.prefetch()
-        }
-    }
-
-    @inline(__always)
-    static func prefetchFlows(_ leadership: UnsafeRawPointer) {
-        Unmanaged<Leadership>.fromOpaque(leadership)._withUnsafeGuaranteedRef {
-            $0.flows.withObjectPlaces { places in
-                for index in 0..<places.count {
-                    if let flow = places[index] { ObjectPlaces.prefetch(flow, lines: 2) }
-                }
-            }
-        }
-    }
 }

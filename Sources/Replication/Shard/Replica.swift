@@ -21,7 +21,6 @@ package final class Replica {
         case whole = 2
     }
 
-    // The fields that requests touch come first, because the start of the object is prefetched (`Replicator.prefetch`).
     /// The node's totals, which the observers below keep up to date.
     private let node: SlotCensus
     package internal(set) var log = ShardLog()
@@ -32,15 +31,11 @@ package final class Replica {
     package private(set) var slotTallies: SlotTallies
     /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
-        get { currentLeadership }
-        set {
-            let old = currentLeadership
-            currentLeadership = newValue
-            node.note(old, newValue, slots: slotCount, keys: keys, bytes: bytes)
+        didSet {
+            node.note(oldValue, leadership, slots: slotCount, keys: keys, bytes: bytes)
             unsettle()
         }
     }
-    private var currentLeadership: Leadership?
     /// The epoch of `configuration`, or 0. It is cached because reading a field of an optional struct copies the struct.
     package private(set) var epoch: Epoch = 0
     package internal(set) var heldEpoch: Epoch = 0 { didSet { unsettle() } }
@@ -78,7 +73,7 @@ package final class Replica {
     package internal(set) var generation: UInt32 = 0
     /// Nil until a request is remembered.
     package internal(set) var requests: RequestTable?
-    var sparse: SparseReplicaState?
+    var inheritedRequests: InheritedRequests?
 
     /// The latest decided configuration that this node knows.
     package internal(set) var configuration: Configuration? {
@@ -91,7 +86,6 @@ package final class Replica {
         }
     }
 
-    // Rarely used fields.
     /// True until the shard's slots are known. It stands for its first slot alone meanwhile.
     private(set) var isPlaceholder: Bool = true
     /// The previous epoch's members, from which a new member may fetch data.
@@ -108,6 +102,54 @@ package final class Replica {
     var nextDigestCheckAt = Instant.zero
     /// The members' answers in the latest comparison.
     var votes: DigestVotes?
+
+    // The choice of the next configuration.
+
+    package internal(set) var acceptor: Acceptor = Acceptor() { didSet { unsettle() } }
+    var proposer: Proposer = Proposer()
+    /// An epoch that this node may have led before its restart: it had accepted the value, and may have learned of the decision.
+    var ledBefore: Epoch = 0
+
+    // Fetching, supplying and dropping copies.
+
+    var pull: Pull? { didSet { unsettle() } }
+    var suspendedCopy: SuspendedCopy?
+    /// The number of failed pulls, which selects the next source.
+    var pullAttempts: Int = 0
+    /// One for each node that copies the shard from here.
+    var logPins: [LogPin] = []
+    /// Until when the log must not be trimmed, since a copy that began at its start will need it.
+    var pinnedUntil: Instant = .zero
+    /// Until when the log is kept for a copy outside the shard's members, unless the backlog is full.
+    package var keptUntil: Instant = .zero
+    /// When a surplus copy next asks the leader whether it may be dropped.
+    var nextDropQueryAt: Instant = .zero
+    /// The leader's latest reason, in this epoch, why this copy may not be dropped yet.
+    var dropDelay: DropDelay?
+
+    // Scrubs and repairs of the table.
+
+    /// The scrub or repair in progress.
+    var scrub: Scrub? { didSet { isScrubbing = scrub != nil } }
+    /// Cached for writes, like `epoch`.
+    private(set) var isScrubbing: Bool = false
+    /// The only member to repair from, if the operator has chosen one.
+    var repairSource: Member?
+    var repairAttempts: Int = 0
+
+    // The operator's order to continue without a lost majority.
+
+    /// The latest order, kept so that it can be repeated to other nodes.
+    var repairOrder: RepairOrder?
+    var orderValidUntil: Instant = .zero
+    /// The highest epoch of any shard when the order came.
+    var repairFloor: Epoch = 0
+    /// The member whose incomplete copy the next epoch starts from.
+    var recoverySource: Member?
+    /// The member to fetch missing data from, according to the order.
+    var pullSource: Member?
+    /// The epoch and position at which the order made this copy count as complete.
+    package internal(set) var recoveredAt: (epoch: Epoch, position: Version)?
 
     /// - Parameter node: the census of the node that the shard is counted in.
     init(shard: ShardID, node: SlotCensus = SlotCensus()) {
@@ -166,9 +208,23 @@ package final class Replica {
         unsettle()
     }
 
-    /// The address of `leadership`, for prefetching.
-    @inline(__always)
-    var leadershipAddress: UnsafeRawPointer? { ObjectPlaces.place(in: &currentLeadership) }
+    /// Called when the next configuration is decided, or the stored state turns out not to be this member's.
+    func forgetSuccession() { (acceptor, proposer) = (Acceptor(), Proposer()) }
+
+    /// Whether this node has voted on the next epoch, and so takes no further part in the current one (`Acceptor`).
+    package var isSealed: Bool { acceptor.isSealed }
+
+    /// Whether the log may be needed although all members have what is in it.
+    package func keepsLog(at now: Instant) -> Bool { now < pinnedUntil || now < keptUntil }
+
+    /// True if no vote, copy, scrub or repair has left anything to look at.
+    var isIdle: Bool {
+        acceptor.isUnused && proposer.isUnused && ledBefore == 0 && inheritedRequests == nil
+            && pull == nil && suspendedCopy == nil && pullAttempts == 0 && logPins.isEmpty && pinnedUntil == .zero
+            && keptUntil == .zero && nextDropQueryAt == .zero && dropDelay == nil
+            && !isScrubbing && repairSource == nil && repairAttempts == 0
+            && repairOrder == nil && recoverySource == nil && pullSource == nil && recoveredAt == nil
+    }
 
     package var primary: Member? { configuration?.primary }
     var shardConfiguration: ShardConfiguration? { configuration.map { ShardConfiguration(shard: shard, configuration: $0) } }

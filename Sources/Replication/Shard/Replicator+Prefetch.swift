@@ -2,88 +2,20 @@ import TorcBase
 import TorcModel
 import TorcStore
 
-/// A batch of messages or requests touches many shards, whose state is mostly not in the processor's caches. So it is prefetched
-/// for several shards at once, in stages: each stage follows the pointers that the previous one has loaded. Nothing here changes
-/// state.
+/// In a large table, the record that a commit changes is rarely in the processor's caches. So the records of several commits are
+/// prefetched together. Nothing here changes state.
 extension Replicator {
     /// A little more than the number of loads that a processor has in flight.
     package static let aheadMax = 16
 
-    /// Calls `body` with each message, in order.
-    /// - Parameter isBrief: true if `body` reads only the shard's leadership and flows.
-    func forEachPrefetched<Message: ShardMessage>(_ messages: [Message], isBrief: Bool = false, _ body: (Message) -> Void) {
-        for start in stride(from: 0, to: messages.count, by: Self.aheadMax) {
-            let some = messages[start..<min(start + Self.aheadMax, messages.count)]
-            if some.count > 1 { if isBrief { prefetchFlows(some) } else { prefetch(some) } }
-            for message in some { body(message) }
-        }
-    }
-
-    private func prefetchFlows(_ messages: ArraySlice<some ShardMessage>) {
-        withReplicas(of: messages) { replicas in
-            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchLeadership() } }
-            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchPartsOfLeadership() } }
-            for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchFlows() } }
-        }
-    }
-
-    private func prefetch(_ messages: ArraySlice<some ShardMessage>) {
-        withReplicas(of: messages) { replicas in
-            prefetchContents(of: replicas)
-            if messages.contains(where: \.isRemembered) { prefetchRequests(of: replicas) }
-            prefetchEntries(replicas)
-        }
-    }
-
-    /// Prefetches the replicas of the shards and, if entries will be appended, their logs and flows.
-    package func prefetch(_ shards: UnsafeBufferPointer<ShardID>, forAppending: Bool) {
-        for start in stride(from: 0, to: shards.count, by: Self.aheadMax) {
-            withReplicas(of: shards[start..<min(start + Self.aheadMax, shards.count)]) {
-                if forAppending { prefetchContents(of: $0) }
-            }
-        }
-    }
-
-    /// Prefetches the existing replicas of the messages' shards.
-    private func withReplicas<Messages: Collection>(
-        of messages: Messages, _ body: (Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) -> Void
-    ) where Messages.Element: ShardMessage {
-        withUnsafeTemporaryAllocation(of: Unmanaged<Replica>.self, capacity: messages.count) { replicas in
-            var count = 0
-            replicasBySlot.withObjectPlaces { places in
-                for message in messages {
-                    guard let replica = Self.prefetchReplica(of: message.shard, in: places, lines: Replica.linesOfMessages)
-                    else { continue }
-                    replicas.initializeElement(at: count, to: Unmanaged.fromOpaque(replica))
-                    count += 1
-                }
-            }
-            body(replicas[..<count])
-        }
-    }
-
-    /// - Parameter places: the addresses in `replicasBySlot`.
+    /// Calls `body` with each item, in order. The items concern different shards, each of which may commit its next entry.
     @inline(__always)
-    private static func prefetchReplica(of shard: ShardID, in places: ObjectPlaces, lines: Int) -> UnsafeRawPointer? {
-        guard let replica = places[shard.index] else { return nil }
-        ObjectPlaces.prefetch(replica, lines: lines)
-        return replica
-    }
-
-    /// Prefetches only the log's positions.
-    func prefetchLog(of shard: ShardID) {
-        replicasBySlot.withObjectPlaces { _ = Self.prefetchReplica(of: shard, in: $0, lines: 1) }
-    }
-
-    private func prefetchContents(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchParts() } }
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchNestedParts() } }
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchFlows() } }
-    }
-
-    private func prefetchRequests(of replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequests() } }
-        for replica in replicas { replica._withUnsafeGuaranteedRef { $0.prefetchRequestQueue() } }
+    func forEachPrefetched<Item>(_ items: [Item], shard: (Item) -> ShardID, _ body: (Item) -> Void) {
+        for start in stride(from: 0, to: items.count, by: Self.aheadMax) {
+            let some: ArraySlice<Item> = items[start..<min(start + Self.aheadMax, items.count)]
+            if some.count > 1, configurations.shards.count > 1 { prefetchNextCommits(of: some, shard: shard) }
+            for item in some { body(item) }
+        }
     }
 
     /// Like `LogEntry.forEachView`, for an entry that is being applied. A pipeline's entry has hundreds of changes, so they are
@@ -137,17 +69,15 @@ extension Replicator {
         store.prefetch(names)
     }
 
-    /// Prefetches the record that each shard's next commit will change.
-    private func prefetchEntries(_ replicas: Slice<UnsafeMutableBufferPointer<Unmanaged<Replica>>>) {
-        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: replicas.count) { names in
-            var count = 0
-            for replica in replicas {
-                replica._withUnsafeGuaranteedRef { replica in
-                    guard let change = replica.log.nextCommit else { return }
-                    if replica.isPartial, let slot = change.slot { replica.slotTallies.prefetch(slot) }
-                    names.initializeElement(at: count, to: (change.slot ?? replica.firstSlot, change.key))
-                    count += 1
-                }
+    private func prefetchNextCommits<Item>(of items: ArraySlice<Item>, shard: (Item) -> ShardID) {
+        withUnsafeTemporaryAllocation(of: RecordName.self, capacity: items.count) { names in
+            var count: Int = 0
+            for item in items {
+                guard let replica = replicasBySlot[shard(item).index], let change = replica.log.nextCommit else { continue }
+                let slot: Slot = change.slot ?? replica.firstSlot
+                replica.slotTallies.prefetch(slot)
+                names.initializeElement(at: count, to: (slot, change.key))
+                count += 1
             }
             if count > 0 { store.prefetch(UnsafeBufferPointer(rebasing: names[..<count])) }
         }

@@ -102,7 +102,6 @@ package final class Bootstrap: ReplicationPart {
         }
         guard let configuration = replica.configuration else { return }
         replicator.setConfiguration(configuration, of: replica)
-        replica.previousMembers = replicator.interned(replica.previousMembers)
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         applyRestartMutants(replica, configuration)

@@ -142,10 +142,10 @@ extension Replicator {
         case .configurations(let list): spreader.onConfigurations(list, from: node)
         case .append(let list):
             let led = configurations.led.shards(of: member)
-            forEachPrefetched(list) { onAppend($0, from: member, leading: led) }
+            forEachPrefetched(list, shard: \.shard) { onAppend($0, from: member, leading: led) }
         case .settled(let list):
             let led = configurations.led.shards(of: member)
-            forEachPrefetched(list) { onSettled($0, from: member, leading: led) }
+            forEachPrefetched(list, shard: \.shard) { onSettled($0, from: member, leading: led) }
         case .memberState(let state): onMemberState(state, from: member)
         case .stopping: peers[node]?.isStopping = true
         case .loading(let isLoading): peers[node]?.isLoading = isLoading

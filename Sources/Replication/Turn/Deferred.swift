@@ -11,13 +11,3 @@ enum Deferred {
     indirect case accepted(ShardID, generation: UInt32, Acceptance)
     indirect case send(PeerMessage, to: NodeID, session: UInt64)
 }
-
-extension Deferred: ShardMessage {
-    /// The shard whose state to prefetch. A message needs none, so any will do.
-    var shard: ShardID {
-        switch self {
-        case .position(let shard, _, _), .held(let shard, _, _), .accepted(let shard, _, _): shard
-        case .send: ShardID(startingAt: Slot(key: []))
-        }
-    }
-}

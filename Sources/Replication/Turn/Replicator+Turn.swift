@@ -87,7 +87,7 @@ extension Replicator {
         guard !batch.isSettled else { return }
         let durable: Ticket = store.durable
         while let effects = batch.takeOldest(through: durable) {
-            forEachPrefetched(effects, isBrief: true) { release($0) }
+            for effect in effects { release(effect) }
             batch.recycle(effects)
         }
     }

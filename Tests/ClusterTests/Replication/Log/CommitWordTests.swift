@@ -74,7 +74,7 @@ final class CommitWordTests: XCTestCase {
                     position: Version(epoch: 1, sequence: UInt64(number)))
             }
             var taken: [ShardPosition] = []
-            replicator.forEachPrefetched(messages) { taken.append($0) }
+            replicator.forEachPrefetched(messages, shard: \.shard) { taken.append($0) }
             XCTAssertEqual(taken, messages)
         }
     }
