@@ -15,6 +15,8 @@ package struct ServingSettings: Sendable {
     /// What the entries for followers may take of memory, and up to how much those of the last seconds may.
     package var feedBytesMax: Int = Limits.backlogBytesMax
     package var feedBurstBytesMax: Int = Limits.backlogBytesMax
+    /// How long entries beyond `feedBytesMax` stay for a follower that needs them.
+    package var feedBurstSpan: Duration = .seconds(10)
     /// How long the ring keeps entries after a follower's last request.
     package var feedLease: Duration = .seconds(900)
     /// Pages of one collection that one write removes.

@@ -26,8 +26,8 @@ class Base(unittest.TestCase):
         self.folder = pathlib.Path(folder("torc-archive."))
         self.archive = self.folder / "archive"
 
-    def make_ring(self, count, *flags):
-        ring = Ring(settings.binaries, count, "-fsync", "always", *flags, storage="rocksdb")
+    def make_ring(self, count, *flags, **variables):
+        ring = Ring(settings.binaries, count, "-fsync", "always", *flags, storage="rocksdb", environment=lambda node: variables)
         self.addCleanup(ring.close)
         return ring
 
@@ -239,7 +239,7 @@ class Restores(Base):
         self.assertIn("with its zone", torc(self.ring, "restore", self.archive, "-at", "2001-01-01T00:00:00", code=2))
         self.assertIn("-at", torc(self.ring, "restore", self.archive, "-flush", code=2))
         self.assertIn("another torc ARCHIVE", torc(self.ring, "archive", self.archive, code=2))
-        self.assertLess(self.ring.nodes[2].status()["ring"]["archive_age_s"], 30)
+        until(lambda: self.ring.nodes[2].status()["ring"]["archive_age_s"] < 30, 60, "STATUS shows that the archive is recent")
         with urllib.request.urlopen(f"http://{HOST}:{self.ring.nodes[2].port}/metrics") as page:
             self.assertRegex(page.read().decode(), r"(?s)\ntorc_backup_age_seconds \d.*\ntorc_archive_age_seconds \d")
 
@@ -287,6 +287,12 @@ class Restores(Base):
         pages = [self.enterContext(urllib.request.urlopen(f"http://{HOST}:{node.port}/metrics")).read() for node in self.ring.nodes]
         return [int(re.search(rb"\ntorc_feed_backlog_bytes (\d+)", page)[1]) >> 20 for page in pages]
 
+    def start_with_ageless_bursts(self):
+        """Nodes drop any burst after ten seconds. These do not, so only the followers' bookmarks decide."""
+        self.ring.close()
+        self.ring = self.make_ring(3, TORC_FEED_BURST_SECONDS="3600")
+        self.start()
+
     def write_burst(self):
         """More than the 64 MiB of the nodes' backlog."""
         value = random.Random(1).randbytes(1 << 20)
@@ -295,33 +301,25 @@ class Restores(Base):
                 client.set(f"large:{number % 4}", value)
 
     def test_the_nodes_drop_a_burst_once_the_archive_and_the_standby_have_stored_it(self):
-        self.start()
+        self.start_with_ageless_bursts()
         standby = Follower(self.make_ring(1), "standby", servers(self.ring))
         self.addCleanup(standby.end)
         standby.await_text("caught up")
-        # Any burst is dropped after ten seconds, so a slower attempt proves nothing.
-        for _ in range(5):
-            began = time.monotonic()
-            self.write_burst()
-            until(lambda: max(self.backlog_mib()) <= 64, 60, "the burst is dropped")
-            if time.monotonic() - began < 9:
-                return self.assertNotIn("new snapshot", self.follower.text + standby.text)
-        self.fail("no burst was dropped before its age required it")
+        self.write_burst()
+        until(lambda: max(self.backlog_mib()) <= 64, 60, "the burst is dropped")
+        self.assertNotIn("new snapshot", self.follower.text + standby.text)
 
     def test_the_nodes_keep_a_burst_that_the_archive_has_read_but_not_stored(self):
-        self.start()
-        for _ in range(5):
-            stored, gaps = self.pass_time(), self.follower.text.count("new snapshot")
-            away = self.archive.rename(self.folder / "away")
-            self.write_burst()
-            self.follower.end()
-            away.rename(self.archive)
-            self.follower.start()
-            is_in_time = time.time() - stored < 6
-            self.pass_time()
-            if is_in_time:
-                return self.assertEqual(self.follower.text.count("new snapshot"), gaps)
-        self.fail("no attempt fitted into the ten seconds for which the nodes keep a burst")
+        self.start_with_ageless_bursts()
+        self.pass_time()
+        away = self.archive.rename(self.folder / "away")
+        self.write_burst()
+        until(lambda: min(self.backlog_mib()) >= 80, 60, "all nodes have the whole burst")
+        self.follower.end()
+        away.rename(self.archive)
+        self.follower.start()
+        self.pass_time()
+        self.assertNotIn("new snapshot", self.follower.text)
 
     def test_the_window_moves_on_and_the_feed_needs_its_permission(self):
         client = self.enterContext(connect(self.ring.nodes[0]))

@@ -1,13 +1,19 @@
 import Glibc
+import TorcCluster
 import TorcModel
 import TorcReplication
+import TorcServing
 
-extension ReplicatorSettings {
-    /// In builds with `-D DEFECTS` a node has the defect that `TORC_DEFECT` names: it proves the checks of
-    /// `torc-torture`. In all others there is nothing of it.
-    mutating func takeDefectFromEnvironment() {
+extension NodeSettings {
+    /// Applies the environment variables of tests (docs/design/testing.md#time-and-chance). Only builds with `-D DEFECTS` read them.
+    /// `TORC_DEFECT` names a mutant, which proves the checks of `torc-torture`.
+    mutating func applyTestVariables() {
         #if DEFECTS
-            defect = getenv("TORC_DEFECT").flatMap { Defect(rawValue: String(cString: $0)) }
+            func text(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+            func span(_ name: String) -> Duration? { text(name).flatMap { UInt16($0) }.map { .seconds($0) } }
+            replication.defect = text("TORC_DEFECT").flatMap { Defect(rawValue: $0) }
+            replication.requestTimeout = span("TORC_REQUEST_TIMEOUT_SECONDS") ?? replication.requestTimeout
+            serving.feedBurstSpan = span("TORC_FEED_BURST_SECONDS") ?? serving.feedBurstSpan
         #endif
     }
 }

@@ -140,7 +140,7 @@ final class TorcNode {
         settings.serving.feedBytesMax = settings.replication.backlogBytesMax
         settings.serving.feedBurstBytesMax = settings.replication.largeBacklogBytesMax
         settings.place = identity.place
-        settings.replication.takeDefectFromEnvironment()
+        settings.applyTestVariables()
         return settings
     }
 

@@ -34,10 +34,10 @@ final class FeedBacklog {
     private static let overheadBytes: Int = 96
     /// The backlog shrinks by at most this much per tick, so that freeing a burst does not stall the loop.
     private static let freedBytesMax: Int = 8 << 20
-    static let burstSpan: Duration = .seconds(10)
 
     private let bytesMax: Int
     private let burstBytesMax: Int
+    private let burstSpan: Duration
     /// Both oldest first.
     private var blocks: Deque<Block> = Deque()
     private var chains: [FeedPosition.Log: Chain] = [:]
@@ -48,8 +48,9 @@ final class FeedBacklog {
     private var bytesAtLastTick: Int = 0
     var followers: FeedFollowers
 
-    init(bytesMax: Int, burstBytesMax: Int, followers: FeedFollowers) {
+    init(bytesMax: Int, burstBytesMax: Int, burstSpan: Duration, followers: FeedFollowers) {
         (self.bytesMax, self.burstBytesMax, self.followers) = (bytesMax, max(bytesMax, burstBytesMax), followers)
+        self.burstSpan = burstSpan
     }
 
     func add(_ entry: LogEntry, after previous: Version, in log: FeedPosition.Log, now: Instant) {
@@ -84,7 +85,7 @@ final class FeedBacklog {
         let target: Int = max(bytesMax, bytesAtLastTick - Self.freedBytesMax)
         defer { bytesAtLastTick = bytes }
         while bytes > target, let oldest = blocks.first,
-            now.since(oldest.since) > Self.burstSpan || !followers.need(oldest.last, now: now)
+            now.since(oldest.since) > burstSpan || !followers.need(oldest.last, now: now)
         {
             dropOldest(now: now)
         }

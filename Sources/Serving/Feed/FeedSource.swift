@@ -91,9 +91,10 @@ package final class FeedSource: ServingPart {
 
     private func keepEntries() {
         guard backlog == nil else { return }
+        let settings: ServingSettings = service.settings
         backlog = FeedBacklog(
-            bytesMax: service.settings.feedBytesMax, burstBytesMax: service.settings.feedBurstBytesMax,
-            followers: FeedFollowers(forgettingAfter: FeedBacklog.burstSpan, trustsAny: has(.dropAtAnyBookmark)))
+            bytesMax: settings.feedBytesMax, burstBytesMax: settings.feedBurstBytesMax, burstSpan: settings.feedBurstSpan,
+            followers: FeedFollowers(forgettingAfter: settings.feedBurstSpan, trustsAny: has(.dropAtAnyBookmark)))
     }
 
     func announce(to node: NodeID) {

@@ -8,7 +8,9 @@ final class FeedBacklogTests: XCTestCase {
     private let log = FeedPosition.Log(shard: ShardID(0)!, shape: 1)
 
     private func makeBacklog(bytesMax: Int, burstBytesMax: Int) -> FeedBacklog {
-        FeedBacklog(bytesMax: bytesMax, burstBytesMax: burstBytesMax, followers: FeedFollowers(forgettingAfter: .seconds(10)))
+        FeedBacklog(
+            bytesMax: bytesMax, burstBytesMax: burstBytesMax, burstSpan: .seconds(10),
+            followers: FeedFollowers(forgettingAfter: .seconds(10)))
     }
 
     private func note(follower: UInt64, at sequence: UInt64, in backlog: FeedBacklog) {
