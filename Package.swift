@@ -61,7 +61,7 @@ func tests(
 ) -> Target {
     // Optimizing the tests' own code would take longer than it saves.
     .testTarget(
-        name: name, dependencies: dependencies, path: "Tests/\(name)",
+        name: name, dependencies: dependencies + ["TorcTestRandom"], path: "Tests/\(name)",
         swiftSettings: swift + [.unsafeFlags(["-Onone"], .when(configuration: .release))],
         linkerSettings: linker)
 }
@@ -202,13 +202,13 @@ let package = Package(
         .target(name: "TorcTestShards", dependencies: ["TorcModel"], path: "Tests/Shards"),
         .target(name: "TorcTestStore", dependencies: ["TorcTestShards", "TorcReplication", "TorcStore"], path: "Tests/Store"),
         .target(name: "TorcTestRandom", path: "Tests/Random"),
-        tests("BaseTests", of: ["TorcTestRandom", "TorcBase"]),
-        tests("ModelTests", of: ["TorcTestRandom", "TorcModel", "TorcBase"]),
-        tests("EngineTests", of: ["TorcTestSupport", "TorcTestRandom", "TorcEngine", "TorcModel", "TorcBase"]),
-        tests("RDBTests", of: ["TorcTestRandom", "TorcRDB", "TorcBase"]),
+        tests("BaseTests", of: ["TorcBase"]),
+        tests("ModelTests", of: ["TorcModel", "TorcBase"]),
+        tests("EngineTests", of: ["TorcTestSupport", "TorcEngine", "TorcModel", "TorcBase"]),
+        tests("RDBTests", of: ["TorcRDB", "TorcBase"]),
         tests("FeedTests", of: ["TorcFeed", "TorcModel", "TorcBase"]),
-        tests("WireTests", of: ["TorcTestShards", "TorcTestRandom", "TorcWire", "TorcModel", "TorcBase"]),
-        tests("ProtocolTests", of: ["TorcTestRandom", "TorcProtocol", "TorcModel", "TorcBase"]),
+        tests("WireTests", of: ["TorcTestShards", "TorcWire", "TorcModel", "TorcBase"]),
+        tests("ProtocolTests", of: ["TorcProtocol", "TorcModel", "TorcBase"]),
         tests(
             "RedisTests",
             of: [

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import XCTest
 
@@ -6,7 +7,7 @@ import XCTest
 
 /// A whole backup and those that go on from it are together what a whole one would be.
 final class BackupChainTests: XCTestCase {
-    private var random = SystemRandomNumberGenerator()
+    private var random = SeededGenerator(seed: testRandom.next())
     private var folder = ""
     private var time: UInt64 = 0
 
@@ -72,7 +73,9 @@ final class BackupChainTests: XCTestCase {
             for number in 1...3 {
                 // Now and then nothing has changed.
                 for slot in written {
-                    for _ in 0..<[0, 1, 5, 60][Int.random(in: 0..<4)] { histories[slot].write(using: &random) }
+                    for _ in 0..<[0, 1, 5, 60][Int.random(in: 0..<4, using: &testRandom)] {
+                        histories[slot].write(using: &random)
+                    }
                 }
                 files.append(try write("\(number)", &histories, since: files[number - 1], isMixed: isMixed))
                 try check(files, are: histories)

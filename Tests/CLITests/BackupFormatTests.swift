@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import XCTest
 
@@ -6,7 +7,7 @@ import XCTest
 
 /// The file of a backup: what was written is read, and nothing else is taken for it.
 final class BackupFormatTests: XCTestCase {
-    private var random = SystemRandomNumberGenerator()
+    private var random = SeededGenerator(seed: testRandom.next())
 
     private let configuration: RingConfiguration = RingConfiguration(
         users: [SavedUser(line: Array("user shop on nopass ~a +get (~b +set)".utf8))].compactMap { $0 },
@@ -67,10 +68,11 @@ final class BackupFormatTests: XCTestCase {
     func test_whatIsDamaged_isAlwaysTold() throws {
         let bytes = try file(Slot.all.map { piece($0) })
         let places =
-            Array(0..<200) + Array(bytes.count - 200..<bytes.count) + (0..<300).map { _ in Int.random(in: 0..<bytes.count) }
+            Array(0..<200) + Array(bytes.count - 200..<bytes.count)
+            + (0..<300).map { _ in Int.random(in: 0..<bytes.count, using: &testRandom) }
         for place in places {
             var damaged = bytes
-            damaged[place] ^= 1 << UInt8.random(in: 0..<8)
+            damaged[place] ^= 1 << UInt8.random(in: 0..<8, using: &testRandom)
             XCTAssertThrowsError(try check(damaged), "byte \(place) flipped")
             XCTAssertThrowsError(try check(Array(bytes[..<place])), "cut at \(place)")
         }

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import TorcProtocol
 import XCTest
@@ -22,20 +23,20 @@ final class SlotOrderTests: XCTestCase {
             var underWay: [(way: Int, slot: Slot, number: Int)] = []
             var gone: [Slot: [Int]] = [:]
             func send(_ exchange: Exchange) throws {
-                let (slot, way) = (try XCTUnwrap(exchange.lane), Int.random(in: 0..<3))
+                let (slot, way) = (try XCTUnwrap(exchange.lane), Int.random(in: 0..<3, using: &testRandom))
                 guard order.admit(exchange, of: slot, to: ObjectIdentifier(ways[way])) else { return }
                 XCTAssertTrue(underWay.allSatisfy { $0.slot != slot || $0.way == way })
                 underWay.append((way, slot, Int(exchange.deadline)))
                 gone[slot, default: []].append(Int(exchange.deadline))
             }
             func answerOne() throws {
-                let way = underWay[Int.random(in: underWay.indices)].way
+                let way = underWay[Int.random(in: underWay.indices, using: &testRandom)].way
                 let place = try XCTUnwrap(underWay.firstIndex { $0.way == way })
                 for next in order.end(underWay.remove(at: place).slot) { try send(next) }
             }
             for number in 0..<40 {
-                try send(exchange(number, Int.random(in: 0..<3)))
-                if Bool.random(), !underWay.isEmpty { try answerOne() }
+                try send(exchange(number, Int.random(in: 0..<3, using: &testRandom)))
+                if Bool.random(using: &testRandom), !underWay.isEmpty { try answerOne() }
             }
             while !underWay.isEmpty { try answerOne() }
             XCTAssertTrue(gone.values.allSatisfy { $0 == $0.sorted() })

@@ -1,10 +1,12 @@
+import TorcTestRandom
 import XCTest
 
 /// A disk without room. It takes a small file system in memory, which only root can mount.
 final class FullDiskTests: IntegrationTestCase {
     private var mountPoint: String?
     /// RocksDB compresses what it can.
-    private let value = String((0..<100_000).map { _ in "abcdefghijklmnopqrstuvwxyzABCDEF0123456789".randomElement() ?? "a" })
+    private let value = String(
+        (0..<100_000).map { _ in "abcdefghijklmnopqrstuvwxyzABCDEF0123456789".randomElement(using: &testRandom) ?? "a" })
 
     override func tearDownWithError() throws {
         let mountPoint = mountPoint

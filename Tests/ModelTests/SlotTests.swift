@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcBase
@@ -6,7 +7,7 @@ import XCTest
 final class SlotTests: XCTestCase {
     /// The law: in steps of four bytes it is what it is bit by bit.
     func test_crc16_ofAnyBytes_isThatOfTheirBits() {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         for count in 0..<200 {
             let bytes = (0..<count % 40).map { _ in UInt8.random(in: 0...255, using: &random) }
             var remainder: UInt16 = 0

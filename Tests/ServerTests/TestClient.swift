@@ -1,3 +1,4 @@
+import TorcTestRandom
 import Glibc
 import TorcProtocol
 import TorcUV
@@ -49,7 +50,7 @@ final class TestClient {
     func pump() {
         guard isOpen else { return }
         while sent < toSend.count {
-            let size = min(Int.random(in: pieces), toSend.count - sent)
+            let size = min(Int.random(in: pieces, using: &testRandom), toSend.count - sent)
             let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
             let count = toSend[sent...].withUnsafeBytes { Glibc.send(descriptor, $0.baseAddress, size, flags) }
             guard count > 0 else { break }

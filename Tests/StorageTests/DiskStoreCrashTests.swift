@@ -1,3 +1,4 @@
+import TorcTestRandom
 import Foundation
 import XCTest
 
@@ -69,7 +70,7 @@ final class DiskStoreCrashTests: XCTestCase {
         try waitUntil("\(minimum) batches are durable", seconds: 60) {
             try Report(report).durable >= minimum || !child.isRunning
         }
-        usleep(UInt32.random(in: 0..<20_000))
+        usleep(UInt32.random(in: 0..<20_000, using: &testRandom))
         XCTAssertTrue(child.isRunning, "the writer ended by itself")
         kill(child.processIdentifier, SIGKILL)
         child.waitUntilExit()
@@ -108,12 +109,12 @@ final class DiskStoreCrashTests: XCTestCase {
             let size = try handle.seekToEnd()
             let synced = min(said.synced[name] ?? 0, size)
             cut += Int(size - synced)
-            if name.hasSuffix(".seg"), Bool.random() {
+            if name.hasSuffix(".seg"), Bool.random(using: &testRandom) {
                 // What the file had before: zeros in the place of the head.
                 try handle.seek(toOffset: synced)
-                let byte = UInt8.random(in: 0...2)
+                let byte = UInt8.random(in: 0...2, using: &testRandom)
                 let old = (synced..<size).map { place in
-                    byte == 2 && place >= LogSegment.headBytes ? UInt8.random(in: 0...255) : 0
+                    byte == 2 && place >= LogSegment.headBytes ? UInt8.random(in: 0...255, using: &testRandom) : 0
                 }
                 try handle.write(contentsOf: Data(old))
             } else {

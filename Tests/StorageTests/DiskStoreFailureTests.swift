@@ -1,3 +1,4 @@
+import TorcTestRandom
 import Foundation
 import Synchronization
 import TorcModel
@@ -137,7 +138,7 @@ final class DiskStoreFailureTests: XCTestCase {
         let store = try open("\(disk)/db", .always)
         var number: UInt64 = 0
         // A value that does not compress; the disk is full long before the last batch.
-        let value = (0..<16_384).map { _ in UInt8.random(in: 0...255) }
+        let value = (0..<16_384).map { _ in UInt8.random(in: 0...255, using: &testRandom) }
         while store.failure == nil, number < 2_000 {
             number += 1
             let entry = Entry(

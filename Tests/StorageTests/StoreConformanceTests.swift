@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcBase
 import TorcModel
 import TorcStore
@@ -130,7 +131,7 @@ final class StoreConformanceTests: XCTestCase {
     func test_forEach_showsEveryEntryOnce_inKeyOrder_whateverThePage() throws {
         let keys: [[UInt8]] = [[], [0], [0, 0], [1], [1, 7], [2], [127], [255], [255, 255]]
         try onEachStore { store in
-            for key in keys.shuffled() { store.put(entry(1), key: key, in: slot(4)) }
+            for key in keys.shuffled(using: &testRandom) { store.put(entry(1), key: key, in: slot(4)) }
             store.put(entry(1), key: [3], in: slot(4))
             store.put(entry(1), key: [3], in: slot(5))
             _ = store.commit(mustSync: false)
@@ -159,7 +160,7 @@ final class StoreConformanceTests: XCTestCase {
 
     func test_randomKey_isAnyOfThem_aboutAsOften() throws {
         try onEachStore { store in
-            XCTAssertNil(try store.randomKey(in: slot(4), count: 0) { Int.random(in: 0..<$0) })
+            XCTAssertNil(try store.randomKey(in: slot(4), count: 0) { Int.random(in: 0..<$0, using: &testRandom) })
             for number in 0..<50 { store.put(entry(1, bytes: 100), key: [UInt8(number)], in: slot(4)) }
             try thenCommitted(store) {
                 var random = Random(seed: 5)
@@ -211,7 +212,7 @@ final class StoreConformanceTests: XCTestCase {
     func test_chunk_smallerThanAnEntry_takesOneAtATimeInKeyOrder() throws {
         try onEachStore { store in
             let keys: [[UInt8]] = [[0], [0, 0], [0, 255], [1], [1, 0], [127], [128], [255], [255, 255]]
-            for (number, key) in keys.shuffled().enumerated() where number % 2 == 0 {
+            for (number, key) in keys.shuffled(using: &testRandom).enumerated() where number % 2 == 0 {
                 store.put(entry(0), key: key, in: slot(4))
             }
             _ = store.commit(mustSync: false)

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcBase
 import TorcUV
 import XCTest
@@ -13,7 +14,9 @@ final class SharedWritingTests: LoopTestCase {
         let inbox = Inbox(of: server)
         var sent: [UInt8] = []
         for number in 0..<60 {
-            let piece = payload(number % 3 == 0 ? Int.random(in: 0...900_000) : Int.random(in: 0...3_000), seed: UInt64(number))
+            let piece = payload(
+                number % 3 == 0 ? Int.random(in: 0...900_000, using: &testRandom) : Int.random(in: 0...3_000, using: &testRandom),
+                seed: UInt64(number))
             if number % 3 == 0 { client.write(shared: piece) } else { client.write(piece) }
             sent += piece
         }

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcUV
 import XCTest
 
@@ -22,7 +23,7 @@ final class SocketAddressTests: XCTestCase {
     }
 
     func test_ip_anyAddress_readsBackEqual() throws {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         for _ in 0..<500 {
             let v4 = (0..<4).map { _ in "\(UInt8.random(in: 0...255, using: &random))" }
             let v6 = (0..<8).map { _ in String(UInt16.random(in: 0...9, using: &random), radix: 16) }

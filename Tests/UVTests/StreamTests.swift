@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcUV
 import XCTest
 
@@ -15,7 +16,7 @@ final class StreamTests: LoopTestCase {
     func test_write_oneByteToOneMebibyte_comesBackWhole() throws {
         let listener = try listenAndEcho()
         var sizes = [1, 2, 65_535, 65_536, 65_537, 1 << 20]
-        sizes += (0..<10).map { 1 << (2 * $0) + Int.random(in: 0...100) }
+        sizes += (0..<10).map { 1 << (2 * $0) + Int.random(in: 0...100, using: &testRandom) }
         for size in sizes { try echo(payload(size, seed: UInt64(size)), through: listener) }
     }
 
@@ -31,7 +32,7 @@ final class StreamTests: LoopTestCase {
         let inbox = Inbox(of: server)
         var sent: [UInt8] = []
         for number in 0..<500 {
-            let piece = payload(Int.random(in: 0...20_000), seed: UInt64(number))
+            let piece = payload(Int.random(in: 0...20_000, using: &testRandom), seed: UInt64(number))
             client.write(piece)
             sent += piece
         }

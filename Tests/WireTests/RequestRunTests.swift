@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcBase
@@ -15,14 +16,15 @@ final class RequestRunTests: XCTestCase {
     }
 
     private func random() -> Asked {
-        let key = (0..<Int.random(in: 1...40)).map { _ in UInt8.random(in: 0...255) }
-        let value = (0..<Int.random(in: 0...300)).map { _ in UInt8.random(in: 0...255) }
+        let key = (0..<Int.random(in: 1...40, using: &testRandom)).map { _ in UInt8.random(in: 0...255, using: &testRandom) }
+        let value = (0..<Int.random(in: 0...300, using: &testRandom)).map { _ in UInt8.random(in: 0...255, using: &testRandom) }
         let operations: [TorcModel.Operation] = [.get, .write(Write(.set(value), for: .forever))]
         return Asked(
-            operation: operations.randomElement()!, key: key, slot: Slot(key: key),
-            consistency: Consistency.allCases.randomElement()!,
+            operation: operations.randomElement(using: &testRandom)!, key: key, slot: Slot(key: key),
+            consistency: Consistency.allCases.randomElement(using: &testRandom)!,
             address: RequestRun.Address(
-                number: .random(in: 0..<1 << 48), epoch: .random(in: 0 ... .max), lane: Lane(ofToken: .random(in: 0 ... .max))))
+                number: .random(in: 0..<1 << 48, using: &testRandom), epoch: .random(in: 0 ... .max, using: &testRandom),
+                lane: Lane(ofToken: .random(in: 0 ... .max, using: &testRandom))))
     }
 
     private func append(_ asked: Asked, to run: inout RequestRun) -> Int {
@@ -40,8 +42,8 @@ final class RequestRunTests: XCTestCase {
 
     func test_run_showsWhatWasPutIn_inItsOrder_onBothSidesOfTheWire() throws {
         for _ in 0..<200 {
-            let asked = (0..<Int.random(in: 0...50)).map { _ in random() }
-            var run = RequestRun(origin: .random(in: 0 ... .max))
+            let asked = (0..<Int.random(in: 0...50, using: &testRandom)).map { _ in random() }
+            var run = RequestRun(origin: .random(in: 0 ... .max, using: &testRandom))
             let places = asked.map { append($0, to: &run) }
             var writer = ByteWriter()
             writer.write(run)

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcCoordination
@@ -10,7 +11,7 @@ final class RequestWindowTests: XCTestCase {
 
     /// As a dictionary that is used with ascending keys.
     func test_anyUse_isThatOfADictionary() {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         for _ in 0..<200 {
             var window = RequestWindow<Item>()
             var model: [UInt64: UInt64] = [:]

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import XCTest
 
@@ -11,7 +12,7 @@ final class RoutesTests: XCTestCase {
         var model: [Slot: (peer: RequestBuffer, epoch: Epoch)] = [:]
         let slots = (0..<Slot.count).compactMap { Slot($0) }
         for step in 0..<5_000 {
-            let slot = try XCTUnwrap(slots.randomElement())
+            let slot = try XCTUnwrap(slots.randomElement(using: &testRandom))
             switch step % 500 {
             case 499:
                 routes.removeAll()
@@ -24,7 +25,7 @@ final class RoutesTests: XCTestCase {
                 }
                 routes.remove(gone)
             default:
-                let route = (peer: peers[step % 3], epoch: Epoch.random(in: 0 ... .max))
+                let route = (peer: peers[step % 3], epoch: Epoch.random(in: 0 ... .max, using: &testRandom))
                 routes.add(slot, to: route.peer, epoch: route.epoch)
                 model[slot] = route
             }

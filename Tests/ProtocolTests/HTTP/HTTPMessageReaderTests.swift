@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcBase
@@ -77,16 +78,16 @@ final class HTTPMessageReaderTests: XCTestCase {
         var taken = 0
         for _ in 0..<200 {
             let requests = (0..<30).map { _ in
-                "\(["GET", "GET", "GET", "PUT"].randomElement()!) \(targets.randomElement()!) HTTP/1.1\r\n\(rests.randomElement()!)"
+                "\(["GET", "GET", "GET", "PUT"].randomElement(using: &testRandom)!) \(targets.randomElement(using: &testRandom)!) HTTP/1.1\r\n\(rests.randomElement(using: &testRandom)!)"
             }
             let reader = HTTPMessageReader()
             var (found, rest) = ([String](), Array(requests.joined().utf8)[...])
             while !rest.isEmpty {
-                let piece = rest.prefix(.random(in: 1...400))
+                let piece = rest.prefix(.random(in: 1...400, using: &testRandom))
                 Array(piece).withUnsafeBytes { reader.append($0) }
                 rest = rest.dropFirst(piece.count)
                 reading: while true {
-                    if Bool.random(), reader.nextOfForm({ _ in false }) { XCTFail("it was not wanted") }
+                    if Bool.random(using: &testRandom), reader.nextOfForm({ _ in false }) { XCTFail("it was not wanted") }
                     let isTaken = reader.nextOfForm {
                         found.append("GET /kv/" + String(decoding: $0, as: UTF8.self))
                         return true

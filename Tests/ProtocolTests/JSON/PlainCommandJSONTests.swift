@@ -1,3 +1,4 @@
+import TorcTestRandom
 import Foundation
 import XCTest
 
@@ -46,7 +47,7 @@ final class PlainCommandJSONTests: XCTestCase {
             "\n", "x",
             #"{"type":"GET","key":"k"}"#, #"{"type":"SET","key":"k","value":"v"}"#, #","ttl":5"#, #","id":1"#,
         ]
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         var found = 0
         for _ in 0..<40_000 {
             let text = (0..<Int.random(in: 1...7, using: &random)).map { _ in pieces.randomElement(using: &random) ?? "" }
@@ -161,13 +162,15 @@ final class PlainCommandJSONTests: XCTestCase {
     func test_answers_areThoseOfJSONResponseWriter() throws {
         let node = try XCTUnwrap(NodeID("n-1"))
         var writer = JSONPlainWriter(node: node)
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         for step in 0..<2_000 {
-            let key = (0..<Int.random(in: 1...40)).map { _ in UInt8.random(in: 0x23...0x5B, using: &random) }
+            let key = (0..<Int.random(in: 1...40, using: &testRandom)).map { _ in UInt8.random(in: 0x23...0x5B, using: &random) }
             let bytes: ClosedRange<UInt8> = [0x23...0x5B, 0...0x7F, 0...0xFF][step % 3]
-            let value = (0..<Int.random(in: 0...60)).map { _ in UInt8.random(in: bytes, using: &random) }
-            let version = Version(rawValue: .random(in: 0...(UInt64.max >> UInt64.random(in: 0...63))))
-            let time = Timestamp(milliseconds: .random(in: 0...(1 << UInt64.random(in: 0...63))))
+            let value = (0..<Int.random(in: 0...60, using: &testRandom)).map { _ in UInt8.random(in: bytes, using: &random) }
+            let version = Version(
+                rawValue: .random(in: 0...(UInt64.max >> UInt64.random(in: 0...63, using: &testRandom)), using: &testRandom))
+            let time = Timestamp(
+                milliseconds: .random(in: 0...(1 << UInt64.random(in: 0...63, using: &testRandom)), using: &testRandom))
             let entry = Entry(value: value, version: version, timestamp: time, expiry: step % 2 == 0 ? nil : time)
             let outcomes: [Outcome] = [.found(entry), .notFound, .written(version: version, timestamp: time, result: .none)]
             let request = JSONRequest(kind: .operation(.get), key: key)

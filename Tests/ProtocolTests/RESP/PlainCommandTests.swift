@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcModel
@@ -40,7 +41,7 @@ final class PlainCommandTests: XCTestCase {
             "$4\r\n", "INCR\r\n", "*2\r\n$4\r\nINCR\r\n", "INCRBY\r\n",
             "*2\r\n$3\r\nGET\r\n", "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\nb\r\n", "\r", "\n", "$3\rxGET\r\n", "*3\rx", "x",
         ]
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         var found = 0
         for _ in 0..<20_000 {
             let text = (0..<Int.random(in: 1...6, using: &random)).map { _ in pieces.randomElement(using: &random) ?? "" }

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcProtocol
 import XCTest
 
@@ -13,12 +14,12 @@ final class AnswerQueueTests: XCTestCase {
 
     func test_answers_inRandomOrder_comeOutInTheOrderOfTheRequests() {
         for _ in 0..<200 {
-            var queue = AnswerQueue<JSONRequest>(first: .random(in: 0...1_000_000))
+            var queue = AnswerQueue<JSONRequest>(first: .random(in: 0...1_000_000, using: &testRandom))
             var open: [UInt64] = []
             var expected: [UInt8] = []
             var seen: [UInt8] = []
-            for step in 0..<Int.random(in: 1...300) {
-                switch Int.random(in: 0..<10) {
+            for step in 0..<Int.random(in: 1...300, using: &testRandom) {
+                switch Int.random(in: 0..<10, using: &testRandom) {
                 case 0..<5:
                     open.append(queue.append(request(step)))
                     expected.append(UInt8(step & 0xFF))
@@ -30,12 +31,12 @@ final class AnswerQueueTests: XCTestCase {
                     queue.clearOutput()
                 default:
                     guard !open.isEmpty else { continue }
-                    answer(&queue, open.remove(at: .random(in: open.indices)))
+                    answer(&queue, open.remove(at: .random(in: open.indices, using: &testRandom)))
                 }
                 XCTAssertTrue(expected.starts(with: seen + queue.output.whole))
                 XCTAssertEqual(seen.count + queue.output.count + queue.count, expected.count)
             }
-            for sequence in open.shuffled() { answer(&queue, sequence) }
+            for sequence in open.shuffled(using: &testRandom) { answer(&queue, sequence) }
             XCTAssertEqual(seen + queue.output.whole, expected)
             XCTAssertTrue(queue.isEmpty)
             XCTAssertEqual(queue.bytes, queue.output.count)
@@ -45,15 +46,15 @@ final class AnswerQueueTests: XCTestCase {
     /// In any order, with others between them; where a group does not hold, each of its requests is answered by itself.
     func test_answersThatAreToBeConfirmed_comeOutInTheirOrder_whetherTheyHoldOrNot() {
         for _ in 0..<300 {
-            var queue = AnswerQueue<JSONRequest>(first: .random(in: 0...1_000_000))
+            var queue = AnswerQueue<JSONRequest>(first: .random(in: 0...1_000_000, using: &testRandom))
             var ends: [(inout AnswerQueue<JSONRequest>) -> Void] = []
             var expected: [UInt8] = []
-            for _ in 0..<Int.random(in: 1...40) {
-                let holds = Bool.random()
+            for _ in 0..<Int.random(in: 1...40, using: &testRandom) {
+                let holds = Bool.random(using: &testRandom)
                 var group: [UInt64] = []
-                for step in 0..<Int.random(in: 1...6) {
-                    let size = Int.random(in: 0...2_000)
-                    if Bool.random() {
+                for step in 0..<Int.random(in: 1...6, using: &testRandom) {
+                    let size = Int.random(in: 0...2_000, using: &testRandom)
+                    if Bool.random(using: &testRandom) {
                         group.append(
                             queue.append(request(step), behind: group.last) { $0.bytes += [UInt8](repeating: 1, count: size) })
                         expected += holds ? [UInt8](repeating: 1, count: size) : [UInt8(step)]
@@ -70,7 +71,7 @@ final class AnswerQueueTests: XCTestCase {
                     for sequence in group { ends.append { [unowned self] in answer(&$0, sequence) } }
                 }
             }
-            for end in ends.shuffled() { end(&queue) }
+            for end in ends.shuffled(using: &testRandom) { end(&queue) }
             XCTAssertEqual(queue.output.whole, expected)
             XCTAssertTrue(queue.isEmpty)
             XCTAssertEqual(queue.bytes, queue.output.count)

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcBase
 import TorcCoordination
 import TorcModel
@@ -60,9 +61,9 @@ final class ClientsTests: ClientsTestCase {
         }
         sink.onTurnEnd = { [unowned sink] in
             guard let sink else { return }
-            for _ in 0..<Int.random(in: 0...(sink.pending.count / 2 + 1)) where !sink.pending.isEmpty {
+            for _ in 0..<Int.random(in: 0...(sink.pending.count / 2 + 1), using: &testRandom) where !sink.pending.isEmpty {
                 let last = sink.pending.indices.last ?? 0
-                sink.pending.swapAt(.random(in: sink.pending.indices), last)
+                sink.pending.swapAt(.random(in: sink.pending.indices, using: &testRandom), last)
                 sink.answer(at: last, with: .found(entry(sink.pending[last].key)))
             }
         }

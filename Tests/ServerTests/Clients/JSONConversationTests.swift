@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import XCTest
 
@@ -39,7 +40,7 @@ final class JSONConversationTests: ClientsTestCase {
             }
             sink.pending = []
             waiting.shuffle()
-            for _ in 0..<Int.random(in: 0...waiting.count) {
+            for _ in 0..<Int.random(in: 0...waiting.count, using: &testRandom) {
                 let item = waiting.removeLast()
                 clients.complete(item.token, with: item.outcome, servedBy: sink.server)
             }
@@ -48,7 +49,7 @@ final class JSONConversationTests: ClientsTestCase {
 
     private final class Table {
         var values: [[UInt8]: [UInt8]] = [:]
-        var isWilling: Bool { Int.random(in: 0..<4) > 0 }
+        var isWilling: Bool { Int.random(in: 0..<4, using: &testRandom) > 0 }
     }
 
     /// The law: plain or not, at once or later, cut wherever: each request gets its own answer, in its order.
@@ -61,9 +62,9 @@ final class JSONConversationTests: ClientsTestCase {
             // No key is written twice: when what is submitted takes effect is another matter.
             for number in 0..<300 {
                 let key = "\(pieces.upperBound).\(number)"
-                let blank = Bool.random() ? " " : ""
+                let blank = Bool.random(using: &testRandom) ? " " : ""
                 // The first one says which protocol it is.
-                switch number == 0 ? 0 : Int.random(in: 0..<6) {
+                switch number == 0 ? 0 : Int.random(in: 0..<6, using: &testRandom) {
                 case 0: client.send("{\"type\":\"SET\",\"key\":\"\(key)\",\"value\":\"v\\n\"}\n")
                 case 1: client.send("{\"key\":\"\(key)\",\"type\":\"SET\",\"value\":\"v\\n\"}")
                 case 2:
@@ -76,7 +77,7 @@ final class JSONConversationTests: ClientsTestCase {
                 let other = "absent.\(number)"
                 client.send("{\"type\":\"GET\",\(blank)\"key\":\"\(other)\"}\n")
                 wanted.append(Wanted(key: other, error: "key not found"))
-                guard Int.random(in: 0..<8) == 0 else { continue }
+                guard Int.random(in: 0..<8, using: &testRandom) == 0 else { continue }
                 let count = wanted.count
                 run { client.lineCount >= count || client.isAtEnd }
             }

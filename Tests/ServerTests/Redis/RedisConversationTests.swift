@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import TorcRedis
 import XCTest
@@ -17,9 +18,11 @@ final class RedisConversationTests: RedisTestCase {
             client.pieces = pieces
             var wanted = ""
             for _ in 0..<400 {
-                let numbers = (0..<Int.random(in: 1...6)).map { _ in Int.random(in: 0..<60) }
+                let numbers = (0..<Int.random(in: 1...6, using: &testRandom)).map { _ in
+                    Int.random(in: 0..<60, using: &testRandom)
+                }
                 let values = numbers.map { $0 < 50 ? bulk("k\($0)") : "$-1\r\n" }
-                switch Int.random(in: 0..<5) {
+                switch Int.random(in: 0..<5, using: &testRandom) {
                 case 0:
                     client.send("PING\r\n")
                     wanted += "+PONG\r\n"
@@ -282,9 +285,9 @@ final class RedisConversationTests: RedisTestCase {
             client.pieces = pieces
             var wanted = ""
             for _ in 0..<400 {
-                let key = "k\(Int.random(in: 0..<60))"
+                let key = "k\(Int.random(in: 0..<60, using: &testRandom))"
                 let isThere = (0..<50).contains { "k\($0)" == key }
-                switch Int.random(in: 0..<4) {
+                switch Int.random(in: 0..<4, using: &testRandom) {
                 case 0:
                     client.send(array("set", "other", key))
                     wanted += "+OK\r\n"
@@ -295,7 +298,7 @@ final class RedisConversationTests: RedisTestCase {
                     client.send(array("GET", key))
                     wanted += isThere ? bulk(key) : "$-1\r\n"
                 }
-                guard Int.random(in: 0..<8) == 0 else { continue }
+                guard Int.random(in: 0..<8, using: &testRandom) == 0 else { continue }
                 let count = wanted.utf8.count
                 run { client.received.count >= count || client.isAtEnd }
             }
@@ -310,14 +313,14 @@ final class RedisConversationTests: RedisTestCase {
         put((0..<50).map { "k\($0)" })
         var (held, void) = (0, 0)
         let answerRest = { [unowned self] in
-            while !sink.pending.isEmpty, Int.random(in: 0..<20) > 0 {
-                let index = Int.random(in: 0..<sink.pending.count)
+            while !sink.pending.isEmpty, Int.random(in: 0..<20, using: &testRandom) > 0 {
+                let index = Int.random(in: 0..<sink.pending.count, using: &testRandom)
                 sink.answer(at: index, with: outcome(sink.pending[index]))
             }
         }
         sink.onTurnEnd = { [unowned self] in
             answerRest()
-            for (token, keys) in sink.groups where Bool.random() {
+            for (token, keys) in sink.groups where Bool.random(using: &testRandom) {
                 sink.groups[token] = nil
                 guard keys.contains(where: { $0.key == Array("k7".utf8) }) else {
                     held += keys.count
@@ -325,7 +328,7 @@ final class RedisConversationTests: RedisTestCase {
                     continue
                 }
                 void += keys.count
-                for (each, key) in keys.shuffled() {
+                for (each, key) in keys.shuffled(using: &testRandom) {
                     let found = entry(key, Slot(key: key)).map { Outcome.found($0) } ?? .notFound
                     clients.complete(each, with: found, servedBy: sink.server)
                 }
@@ -343,10 +346,10 @@ final class RedisConversationTests: RedisTestCase {
             client.pieces = pieces
             var wanted = ""
             for _ in 0..<400 {
-                let number = Int.random(in: 0..<60)
+                let number = Int.random(in: 0..<60, using: &testRandom)
                 client.send(array("GET", "k\(number)"))
                 wanted += number < 50 ? bulk("k\(number)") : "$-1\r\n"
-                guard Int.random(in: 0..<12) == 0 else { continue }
+                guard Int.random(in: 0..<12, using: &testRandom) == 0 else { continue }
                 client.send("PING\r\n")
                 wanted += "+PONG\r\n"
             }

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcCluster
 import TorcModel
 import TorcTestSupport
@@ -47,7 +48,8 @@ class RedisTestCase: ClientsTestCase {
             let key = table[slot]?.keys.first { KeyMark(of: $0) == mark }
             return .answer(.keys(key.map { [$0] } ?? [], after: nil, total: 0))
         case .query(.randomKey):
-            return .answer(.keys(table.values.joined().randomElement().map { [$0.key] } ?? [], after: nil, total: 0))
+            return .answer(
+                .keys(table.values.joined().randomElement(using: &testRandom).map { [$0.key] } ?? [], after: nil, total: 0))
         case .query(.keys(let after, let countMax, _)):
             let sorted = (table[slot] ?? [:]).keys.sorted { $0.lexicographicallyPrecedes($1) }
             let rest = sorted.filter { key in after.map { $0.lexicographicallyPrecedes(key) } ?? true }
@@ -100,8 +102,8 @@ class RedisTestCase: ClientsTestCase {
             if let token = sink.takeKeyCountRequest() {
                 clients.complete(token, with: .answer(.count(UInt64(keyCount))), servedBy: sink.server)
             }
-            while !sink.pending.isEmpty, Int.random(in: 0..<300) > 0 {
-                let index = Int.random(in: 0..<sink.pending.count)
+            while !sink.pending.isEmpty, Int.random(in: 0..<300, using: &testRandom) > 0 {
+                let index = Int.random(in: 0..<sink.pending.count, using: &testRandom)
                 sink.answer(at: index, with: outcome(sink.pending[index]))
             }
         }

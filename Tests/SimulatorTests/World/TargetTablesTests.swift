@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcMembership
 import TorcModel
 import XCTest
@@ -19,7 +20,7 @@ final class TargetTablesTests: XCTestCase {
         let wanted = Targets(ring: Ring(records), replicas: 3)
         // Often enough for the one in so many that is computed again.
         for _ in 0..<120 {
-            XCTAssertTrue(tables.table(of: Ring(records.shuffled()), PlacementRules(replicas: 3)) == wanted)
+            XCTAssertTrue(tables.table(of: Ring(records.shuffled(using: &testRandom)), PlacementRules(replicas: 3)) == wanted)
         }
     }
 

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import TorcModel
 import XCTest
 
@@ -45,7 +46,7 @@ final class TallyTests: XCTestCase {
             KeyedEntry(key: [UInt8($0)], entry: entry($0, bytes: $0 * 7, expiry: $0 % 2 == 0 ? 5 : nil, hasDigest: $0 % 3 == 0))
         }
         var one = Tally(of: Slot(key: []))
-        for item in items.shuffled() { one.add(item.entry, key: item.key) }
+        for item in items.shuffled(using: &testRandom) { one.add(item.entry, key: item.key) }
         var other = Tally(of: Slot(key: []))
         EntryRun(items).forEach { other.add($0) }
         XCTAssertEqual(one, other)

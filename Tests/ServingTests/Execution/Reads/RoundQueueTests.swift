@@ -1,3 +1,4 @@
+import TorcTestRandom
 import XCTest
 
 @testable import TorcServing
@@ -19,7 +20,7 @@ final class RoundQueueTests: XCTestCase {
 
     /// As an array in which each is looked at that is of a round that was heard of, was looked at before, or needs nobody.
     func test_anyUse_isThatOfAnArray() {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         for _ in 0..<200 {
             var queue = RoundQueue<Item>()
             var model: [(item: Item, wasSeen: Bool)] = []
