@@ -6,6 +6,9 @@ import XCTest
 
 /// Where requests go, on servers that answer as a ring does.
 final class RingRoutingTests: XCTestCase {
+    /// With this timeout, a request that waits for half of it misses the test's deadline.
+    private static let never = Duration.seconds(3_600)
+
     private var rings: [FakeRing] = []
 
     override func tearDown() {
@@ -41,6 +44,19 @@ final class RingRoutingTests: XCTestCase {
             guard ContinuousClock.now < deadline else { return XCTFail("it never went to the leader") }
             _ = try await client.get(key)
         }
+    }
+
+    /// Begins to read the keys, one after the other. The expectation is fulfilled once each has had its own name as its value.
+    private func read(_ keys: [String], with client: TorcClient, consistency: TorcConsistency = .quorum) -> XCTestExpectation {
+        let answered = expectation(description: "the reads are answered")
+        Task {
+            for key in keys {
+                let value = try await client.get(key, consistency: consistency)
+                XCTAssertEqual(value?.text, key)
+            }
+            answered.fulfill()
+        }
+        return answered
     }
 
     func test_keys_goToTheirLeaders() async throws {
@@ -101,12 +117,8 @@ final class RingRoutingTests: XCTestCase {
         let ring = try ring()
         ring.servers[1].stop()
         let client = try client(ring)
-        let start = ContinuousClock.now
-        for key in keys(200, of: 1) {
-            let value = try await client.get(key)
-            XCTAssertEqual(value?.text, key)
-        }
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(5))
+        // If each read waited for the next attempt to connect, they would take minutes.
+        await fulfillment(of: [read(keys(200, of: 1), with: client)], timeout: 20)
         XCTAssertEqual(ring.servers[0].lines.count, 200)
     }
 
@@ -161,38 +173,31 @@ final class RingRoutingTests: XCTestCase {
     /// Long before half of the time-out.
     func test_leaderSaysNothing_anotherHasItsPlace_requestGoesThere() async throws {
         let ring = try ring(3)
-        let client = try client(ring, timeout: .seconds(60))
+        let client = try client(ring, timeout: Self.never)
         try await meet(ring, client)
         let key = keys(1, of: 1)[0]
         ring.change { state in
             state.faults[1] = { _ in .ignore }
             for slot in state.leaders.indices where state.leaders[slot] == 1 { state.leaders[slot] = 2 }
         }
-        let start = ContinuousClock.now
-        let value = try await client.get(key)
-        XCTAssertEqual(value?.text, key)
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(10))
+        await fulfillment(of: [read([key], with: client)], timeout: 20)
     }
 
     /// What the map says by then nobody has to be asked.
     func test_leaderSaysNothing_mapKnowsItsSuccessor_requestGoesThere() async throws {
         let ring = try ring(3)
-        let client = try client(ring, timeout: .seconds(60))
+        let client = try client(ring, timeout: Self.never)
         try await meet(ring, client)
         // The map may be asked for again.
         let met = ContinuousClock.now
         while ContinuousClock.now - met < .milliseconds(1_100) { _ = try await client.get(keys(1, of: 0)[0]) }
         let (questions, count) = (ring.questions, ring.servers[1].lines.count)
         ring.change { $0.faults[1] = { _ in .ignore } }
-        let start = ContinuousClock.now
-        let key = keys(1, of: 1)[0]
-        async let value = client.get(key)
+        let answered = read(keys(1, of: 1), with: client)
         while ring.servers[1].lines.count == count { _ = try await client.get(keys(1, of: 0)[0]) }
         ring.change { state in for slot in state.leaders.indices where state.leaders[slot] < 2 { state.leaders[slot] = 2 } }
         while ring.questions == questions { _ = try await client.get(keys(1, of: 0)[0]) }
-        let text = try await value?.text
-        XCTAssertEqual(text, key)
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(10))
+        await fulfillment(of: [answered], timeout: 20)
     }
 
     func test_leaderIsSlow_andStillLeads_isWaitedFor() async throws {
@@ -210,12 +215,9 @@ final class RingRoutingTests: XCTestCase {
 
     func test_leaderSaysNothing_readAtOne_isAnsweredByAnother() async throws {
         let ring = try ring()
-        let client = try client(ring, timeout: .seconds(60))
+        let client = try client(ring, timeout: Self.never)
         try await meet(ring, client)
         ring.change { $0.faults[1] = { _ in .ignore } }
-        let start = ContinuousClock.now
-        let value = try await client.get(keys(1, of: 1)[0], consistency: .one)
-        XCTAssertNotNil(value)
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(10))
+        await fulfillment(of: [read(keys(1, of: 1), with: client, consistency: .one)], timeout: 20)
     }
 }

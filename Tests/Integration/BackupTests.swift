@@ -153,7 +153,7 @@ final class BackupTests: IntegrationTestCase {
         XCTAssertTrue(restored.output.contains("\(there.count) keys"), restored.output)
     }
 
-    /// It does not try for a minute what cannot succeed.
+    /// It does not try for a minute what cannot succeed, which would miss the deadline of `runClient`.
     func test_restore_whereThereIsNoRoom_saysSoAtOnce() throws {
         let node = try startLoneNode()
         let client = try LineClient(port: node.port)
@@ -164,11 +164,9 @@ final class BackupTests: IntegrationTestCase {
         let file = "\(folder)/backup"
         XCTAssertEqual(try runClient(["-server", "127.0.0.1:\(node.port)", "backup", file, "-rate", "0"]).exitCode, 0)
         let small = try startOther("small", ["-storage", "memory", "-memory", "20MB"])
-        let start = ContinuousClock.now
         let restored = try restore(file, to: small)
         XCTAssertEqual(restored.exitCode, 3, restored.errors)
         XCTAssertTrue(restored.errors.contains("the ring may have a part of the keys"), restored.errors)
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(30))
     }
 
     func test_restore_whereItMayNot_changesNothing() throws {

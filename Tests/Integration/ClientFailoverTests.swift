@@ -46,16 +46,14 @@ final class ClientFailoverTests: IntegrationTestCase {
 
     func test_repl_leaderStops_goesOnWithItsSuccessor() throws {
         let ring = try TestRing(4, in: self)
-        // Without a word of the others it would wait for half of that.
-        let terminal = try startREPL(ring, ["-timeout", "60s"])
+        // Unless the others tell it of the successor, it waits for half of its timeout.
+        let terminal = try startREPL(ring, ["-timeout", "1h"])
         let client = try ring.client(0)
         let number = try XCTUnwrap(
             (0..<30).first { try client.ask(LineClient.getRequest("key\($0)")).node == ring[2].id })
         ring[2].process.signal(SIGSTOP)
-        let start = ContinuousClock.now
         try terminal.type("GET key\(number)\n")
         try terminal.waitFor("\nvalue\(number)")
-        XCTAssertLessThan(ContinuousClock.now - start, .seconds(15))
         try terminal.type("SET key\(number) other\n")
         try terminal.waitFor("OK")
         ring[2].process.signal(SIGCONT)

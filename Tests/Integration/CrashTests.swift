@@ -3,7 +3,7 @@ import XCTest
 /// Nodes that die without a word, and come back.
 final class CrashTests: IntegrationTestCase {
     func test_kill_oneOfThreeUnderLoad_livingNodesFailNothingAndLoseNothing() throws {
-        let ring = try TestRing(3, in: self)
+        let ring = try TestRing(3, isPatient: true, in: self)
         let load = WriteLoad(ports: ring.ports + ring.ports)
         try load.goOn()
         let dead = ring[1].port
@@ -15,7 +15,6 @@ final class CrashTests: IntegrationTestCase {
         for record in load.records where record.port != dead {
             XCTAssertEqual(record.errors, [])
             XCTAssertFalse(record.isCutOff)
-            XCTAssertLessThan(record.longestWait, WriteLoad.patience)
         }
         XCTAssertTrue(load.records.contains { $0.port == dead && $0.isCutOff })
         XCTAssertEqual(try load.losses(readBy: ring.client(0)), [])
@@ -78,7 +77,7 @@ final class CrashTests: IntegrationTestCase {
     }
 
     func test_kill_oneAfterTheOther_underLoad_losesNothing() throws {
-        let ring = try TestRing(3, in: self)
+        let ring = try TestRing(3, isPatient: true, in: self)
         let load = WriteLoad(ports: [ring.ports[0]])
         for index in [1, 2] {
             try load.goOn()

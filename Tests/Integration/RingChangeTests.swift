@@ -27,7 +27,7 @@ final class RingChangeTests: IntegrationTestCase {
     }
 
     func test_join_underLoad_movesItsShareAndFailsNothing() throws {
-        let ring = try TestRing(3, flags: ["-replicas", "2"], in: self)
+        let ring = try TestRing(3, flags: ["-replicas", "2"], isPatient: true, in: self)
         let expected = try fill(ring)
         let load = WriteLoad(ports: ring.ports)
         try load.goOn(for: 100)
@@ -54,7 +54,7 @@ final class RingChangeTests: IntegrationTestCase {
     }
 
     func test_leave_underLoad_handsEverythingOverAndFailsNothing() throws {
-        let ring = try TestRing(4, flags: ["-replicas", "2"], in: self)
+        let ring = try TestRing(4, flags: ["-replicas", "2"], isPatient: true, in: self)
         let expected = try fill(ring)
         let load = WriteLoad(ports: Array(ring.ports.prefix(3)))
         try load.goOn(for: 100)
@@ -86,7 +86,7 @@ final class RingChangeTests: IntegrationTestCase {
 
     /// 3 → 5 → 3 copies, and a node dies on the way.
     func test_replicas_underLoad_failNothingBeyondWhatADeathCosts() throws {
-        let ring = try TestRing(5, in: self)
+        let ring = try TestRing(5, isPatient: true, in: self)
         let expected = try fill(ring)
         let load = WriteLoad(ports: Array(ring.ports.prefix(3)))
         try load.goOn(for: 100)

@@ -13,7 +13,7 @@ final class SlowMemberTests: IntegrationTestCase {
         let before = try ring[0].process.residentBytes()
 
         ring[2].process.signal(SIGSTOP)
-        // Requests may time out until the failover is done (PauseTests bounds that). The tags name the slots of the keys.
+        // Requests may time out until the failover is done. The tags name the slots of the keys.
         try poll(until: "the slots of server3 have failed over") {
             try ring.client(0).getAll((0..<Self.keys).map { "{key-\($0)}" }).isEmpty
         }

@@ -1,3 +1,4 @@
+import TorcTestRandom
 import Foundation
 import Synchronization
 import TorcBase
@@ -9,7 +10,7 @@ import XCTest
 /// RocksDB gets more than it can merge: nothing waits for that but the thread that writes back, and a stop not even for it.
 final class MergingBehindTests: XCTestCase {
     private static func value(_ number: UInt64) -> Entry {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: testRandom.next())
         let value = (0..<2_000).map { _ in UInt8.random(in: 0...255, using: &random) }
         return Entry(value: value, version: Version(rawValue: number), timestamp: Timestamp(milliseconds: 1), expiry: nil)
     }
@@ -83,18 +84,17 @@ final class MergingBehindTests: XCTestCase {
         XCTAssertEqual(versions.sorted(), Array(number - 99...number))
     }
 
-    func test_stop_whereRocksDBIsSlow_takesNoLongerThanItMay_andTheLogHasTheRest() throws {
+    func test_stop_whereRocksDBIsSlow_doesNotWaitForIt_andTheLogHasTheRest() throws {
         let folder = try TemporaryFolder()
+        // The whole write-back would take half a minute.
         let tuning = DiskTuning.tiny { if $0 == .writtenBack { usleep(300_000) } }
         let store = try DiskStore(path: folder.path, policy: .never, tuning: tuning, wake: {})
         for number in 1...1_500 as ClosedRange<UInt64> {
             store.put(Self.value(number), key: [UInt8(number % 100)], in: slot(1))
             _ = store.commit(mustSync: false)
         }
-        let begin = Date()
         store.close()
-        // All of it would take half a minute.
-        XCTAssertLessThan(Date().timeIntervalSince(begin), 15)
+        XCTAssertLessThan(store.stored, store.sequence, "the stop waited for the whole write-back")
         XCTAssertNil(store.failure)
         let again = try DiskStore(path: folder.path, mustExist: true, policy: .never, tuning: .tiny, wake: {})
         defer { again.close() }

@@ -4,15 +4,24 @@ import Foundation
 final class TestRing {
     private let test: IntegrationTestCase
     private let flags: [String]
+    private let environment: [String: String]
     private(set) var nodes: [NodeProcess] = []
 
     /// Starts the nodes and waits until all are ready and the ring is at rest.
-    init(_ count: Int, flags: [String] = [], in test: IntegrationTestCase, within limit: Duration = .seconds(60)) throws {
+    /// - Parameter isPatient: gives requests 5 s instead of 1.75 s, for a test in which none may fail. How long they take with default
+    ///   flags is for `scripts/bench handover` to check.
+    init(
+        _ count: Int, flags: [String] = [], isPatient: Bool = false, in test: IntegrationTestCase,
+        within limit: Duration = .seconds(60)
+    ) throws {
         self.test = test
         self.flags = flags
+        environment = isPatient ? ["TORC_REQUEST_TIMEOUT_SECONDS": "5"] : [:]
         let ports = try FreePorts.next(count)
         let list = count == 1 ? [] : ["-join", ports.map { "127.0.0.1:\($0)" }.joined(separator: ",")]
-        for port in ports { nodes.append(try test.startNode("server\(nodes.count + 1)", port: port, flags + list)) }
+        for port in ports {
+            nodes.append(try test.startNode("server\(nodes.count + 1)", port: port, flags + list, environment: environment))
+        }
         for node in nodes { try node.waitUntilReady(within: limit) }
         try waitUntilSettled(within: limit)
     }
@@ -27,7 +36,7 @@ final class TestRing {
     @discardableResult
     func add(_ more: [String] = []) throws -> NodeProcess {
         let node = try test.startNode(
-            "server\(nodes.count + 1)", port: FreePorts.next(1)[0], flags + join(nodes.first) + more)
+            "server\(nodes.count + 1)", port: FreePorts.next(1)[0], flags + join(nodes.first) + more, environment: environment)
         nodes.append(node)
         return node
     }
@@ -38,7 +47,8 @@ final class TestRing {
     func restart(_ index: Int, _ more: [String] = [], environment: [String: String] = [:]) throws {
         let other = nodes[index == 0 ? 1 : 0]
         nodes[index] = try test.startNode(
-            nodes[index].id, port: nodes[index].port, flags + join(other) + more, environment: environment)
+            nodes[index].id, port: nodes[index].port, flags + join(other) + more,
+            environment: self.environment.merging(environment) { $1 })
     }
 
     /// As SIGKILL does; returns when the process is gone.

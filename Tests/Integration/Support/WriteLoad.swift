@@ -4,11 +4,6 @@ import Synchronization
 /// Clients that write without a pause, each on one connection to one node and to keys of its own, until they
 /// are stopped or their node is gone. What they were told is kept, to be held against what is read later.
 final class WriteLoad: Sendable {
-    /// How long a write of a living node may take whatever happens to others: so long a node waits itself before it says
-    /// that it got no answer. How long it takes where nobody else needs the machine is measured
-    /// (scripts/bench handover): on one that stands still for a second at a time no test can tell.
-    static let patience = Duration.seconds(2)
-
     /// What one client did and saw.
     struct Record: Sendable {
         let port: UInt16
@@ -18,7 +13,6 @@ final class WriteLoad: Sendable {
         var sent: [String: Int] = [:]
         var writes = 0
         var errors: [String] = []
-        var longestWait = Duration.zero
         /// The connection broke.
         var isCutOff = false
     }
@@ -63,12 +57,9 @@ final class WriteLoad: Sendable {
 
     private func write(_ number: Int, to key: String, _ index: Int, _ client: LineClient) throws {
         state.withLock { $0.records[index].sent[key] = number }
-        let start = ContinuousClock.now
         let answer = try client.ask(LineClient.setRequest(key, "\(number)"))
-        let wait = ContinuousClock.now - start
         state.withLock {
             $0.records[index].writes += 1
-            $0.records[index].longestWait = max($0.records[index].longestWait, wait)
             if answer.isSuccess {
                 $0.records[index].acknowledged[key] = number
             } else {
