@@ -12,6 +12,13 @@ final class TortureTests: IntegrationTestCase {
         }
     }
 
+    /// Half a minute has about ten faults, and the seed above draws none of these.
+    func test_ringUnderPartitionsJoinsAndLeaves_keepsEveryLaw() throws {
+        let process = try torture(["-seed", "200", "-time", "20s", "-faults", "partition,join,leave"])
+        XCTAssertEqual(process.exitCode, 0, process.output + process.errors)
+        XCTAssertEqual(process.outputLines.last, "verdict: every law was kept", process.output)
+    }
+
     /// That it can fail: nodes that do again what is sent again, and clients that hang up on one of fifty writes.
     func test_nodesWithADefect_areFound() throws {
         let process = try torture(

@@ -21,8 +21,10 @@ def named(prefix: str, names: str) -> set[str]:
 
 TIERS = {
     Tier.QUICK: named('Integration.', 'LifecycleTests'),
-    Tier.GATE: named('Integration.', 'AtomicTests BackupTests CrashTests FullDiskTests OldFolderTests RingChangeTests SyncTests TortureTests')
-    | named('clients.test_', 'backup collections cross_slot degraded differential order scripts streams transactions'),
+    Tier.GATE: named('Integration.', 'AtomicTests BackupTests CrashTests FullDiskTests OldFolderTests PauseTests RingChangeTests '
+                                      'SyncTests TortureTests')
+    | named('clients.test_', 'across_databases backup backup_configuration collections cross_slot databases degraded differential lua '
+                             'one_shard order pubsub scripts streams transactions'),
     Tier.ALL: named('SimulatorTests.', 'DebugBuildTests FreshSeedTests'),
 }
 LANES = {
