@@ -227,7 +227,7 @@ class Converting(Base):
 
         last.end()
         last.start(first).await_ready()
-        self.assertIn("format 17\n", pathlib.Path(last.folder, "data", "torc").read_text())
+        self.assertIn("format 18\n", pathlib.Path(last.folder, "data", "torc").read_text())
         self.await_shards(1)
         self.assertEqual(self.client.info("keyspace")["db0"]["expires"], 1)
         self.assert_nothing_is_lost(bank)

@@ -59,7 +59,7 @@ final class DataFolderTests: XCTestCase {
         let disk = try open(path).disk
         let whole = try String(contentsOfFile: "\(path)/torc", encoding: .utf8)
         for older in 3...9 {
-            try whole.replacingOccurrences(of: "format 17", with: "format \(older)").write(
+            try whole.replacingOccurrences(of: "format 18", with: "format \(older)").write(
                 toFile: "\(path)/torc", atomically: true, encoding: .utf8)
             XCTAssertEqual(try open(path).disk, disk)
             XCTAssertEqual(try String(contentsOfFile: "\(path)/torc", encoding: .utf8), whole)
@@ -87,11 +87,11 @@ final class DataFolderTests: XCTestCase {
 
     func test_open_newerFormat_isRefusedWhateverElseItSays() throws {
         let base = try TemporaryFolder()
-        try "format 18\nnovelty x\nnode server1\n".write(
+        try "format 19\nnovelty x\nnode server1\n".write(
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 18; this torc-node reads 17: use a newer torc-node")
+            "data folder \(base.path) has format 19; this torc-node reads 18: use a newer torc-node")
     }
 
     func test_open_earlierFormats_keepTheirLayout_andBecome13() throws {
@@ -102,8 +102,8 @@ final class DataFolderTests: XCTestCase {
             let base = try TemporaryFolder()
             try open(base.path).remember(ring: RingID(rawValue: 77), layout: layout, incarnation: 1)
             let whole = try String(contentsOfFile: base.file("torc"), encoding: .utf8)
-            XCTAssertTrue(whole.hasPrefix("format 17\n"))
-            try whole.replacingOccurrences(of: "format 17", with: "format \(format)").write(
+            XCTAssertTrue(whole.hasPrefix("format 18\n"))
+            try whole.replacingOccurrences(of: "format 18", with: "format \(format)").write(
                 toFile: base.file("torc"), atomically: true, encoding: .utf8)
             for _ in 0..<2 { XCTAssertEqual(try open(base.path).layout, layout) }
             XCTAssertEqual(try String(contentsOfFile: base.file("torc"), encoding: .utf8), whole)
@@ -114,11 +114,11 @@ final class DataFolderTests: XCTestCase {
         let base = try TemporaryFolder()
         _ = try open(base.path)
         let whole = try String(contentsOfFile: base.file("torc"), encoding: .utf8)
-        try whole.replacingOccurrences(of: "format 17", with: "format 1").write(
+        try whole.replacingOccurrences(of: "format 18", with: "format 1").write(
             toFile: base.file("torc"), atomically: true, encoding: .utf8)
         XCTAssertEqual(
             refusal(base.path),
-            "data folder \(base.path) has format 1; this torc-node reads 17: "
+            "data folder \(base.path) has format 1; this torc-node reads 18: "
                 + "use the torc-node that made it, or give an empty -data")
     }
 
@@ -133,7 +133,7 @@ final class DataFolderTests: XCTestCase {
         }
         for text in [
             whole + "more x\n", whole + whole, whole + "\n", whole.replacingOccurrences(of: "disk ", with: "disk 0x"),
-            whole.replacingOccurrences(of: "format 17", with: "format 0"), whole + "ring 0\n",
+            whole.replacingOccurrences(of: "format 18", with: "format 0"), whole + "ring 0\n",
         ] {
             try text.write(toFile: base.file("torc"), atomically: true, encoding: .utf8)
             XCTAssertTrue(refusal(base.path).contains("is damaged"), text)

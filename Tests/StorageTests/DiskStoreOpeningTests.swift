@@ -49,9 +49,9 @@ final class DiskStoreOpeningTests: XCTestCase {
         let base = try TemporaryFolder()
         let path = base.file("db")
         try open(path).close()
-        try change(path, [.put(.meta, key: StorageKey.format, value: [18, 0, 0, 0])])
+        try change(path, [.put(.meta, key: StorageKey.format, value: [19, 0, 0, 0])])
         XCTAssertEqual(
-            refusal(path), "the database \(path)/db has format 18; this torc-node reads 17: use a newer torc-node")
+            refusal(path), "the database \(path)/db has format 19; this torc-node reads 18: use a newer torc-node")
         try change(path, [.put(.meta, key: StorageKey.format, value: [2])])
         XCTAssertTrue(refusal(path).hasPrefix("damaged data in \(path)/db: the format"))
     }
@@ -63,7 +63,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         try change(path, [.put(.meta, key: StorageKey.format, value: [1, 0, 0, 0])])
         XCTAssertEqual(
             refusal(path),
-            "the database \(path)/db has format 1; this torc-node reads 17: "
+            "the database \(path)/db has format 1; this torc-node reads 18: "
                 + "use the torc-node that made it, or start with an empty data folder")
     }
 
@@ -107,7 +107,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         }
         try change(path, [])
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [18, 0, 0, 0])
         database.close()
     }
 
@@ -124,7 +124,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), large)
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [18, 0, 0, 0])
         database.close()
         try change(path, [.put(.meta, key: StorageKey.format, value: [4, 0, 0, 0])])
         try FileManager.default.removeItem(atPath: "\(path)/log")
@@ -177,7 +177,7 @@ final class DiskStoreOpeningTests: XCTestCase {
         XCTAssertEqual(try again.entry(in: slot(1), key: [1]), entry(1))
         again.close()
         let database = try RocksDatabase(path: "\(path)/db", tuning: .tiny)
-        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [17, 0, 0, 0])
+        XCTAssertEqual(try database.get(.meta, key: StorageKey.format), [18, 0, 0, 0])
         database.close()
     }
 
