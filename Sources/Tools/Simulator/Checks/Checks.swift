@@ -446,7 +446,7 @@ final class Checks {
             var recounted: Tally = wanted
             recounted.remove(rot.original, key: rot.key)
             recounted.add(rot.corrupt, key: rot.key)
-            if tally == skewed || tally == recounted { return }
+            if tally == skewed || node.life > rot.life && tally == recounted { return }
         }
         world.fail(
             .digest, "\(node) counts \(tally) in slot \(slot) at \(replica.log.commit), not \(wanted)")

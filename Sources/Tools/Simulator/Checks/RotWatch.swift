@@ -9,6 +9,8 @@ import TorcStore
 struct RotWatch {
     struct Rot {
         let node: Int
+        /// The node's life in which the entry rotted.
+        let life: Int
         let slot: Slot
         let key: [UInt8]
         let original: Entry
@@ -42,7 +44,7 @@ struct RotWatch {
     /// A copied disk has the rots of its original.
     mutating func copy(from original: SimulatedNode, to clone: SimulatedNode) {
         for rot in all where rot.node == original.number && rot.repairedAt == nil {
-            add(Rot(node: clone.number, slot: rot.slot, key: rot.key, original: rot.original, corrupt: rot.corrupt))
+            add(Rot(node: clone.number, life: 0, slot: rot.slot, key: rot.key, original: rot.original, corrupt: rot.corrupt))
         }
     }
 

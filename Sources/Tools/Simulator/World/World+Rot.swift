@@ -38,7 +38,8 @@ extension World {
         else { return false }
         let kind = Space(of: key, in: slot).map { "\($0)" } ?? "key"
         note("\(node) has a rotten entry in slot \(slot): \(kind), \(original.version)", node: node.number)
-        checks.rot.add(RotWatch.Rot(node: node.number, slot: slot, key: key, original: original, corrupt: corrupt))
+        checks.rot.add(
+            RotWatch.Rot(node: node.number, life: node.life, slot: slot, key: key, original: original, corrupt: corrupt))
         return true
     }
 
