@@ -86,7 +86,7 @@ final class ChecksTests: XCTestCase {
     func test_read_ofAnOlderValueThanWasAnswered_isStale() throws {
         let ring = ring([.one(.set), .one(.set), .one(.get)])
         begin(3, in: ring)
-        let first = try XCTUnwrap(try model(ring).states[ring.world.keys[0]]?.first?.entry)
+        let first = try XCTUnwrap(try model(ring).states.values.compactMap { $0.first?.entry }.first)
         XCTAssertEqual(answer(3, .found(first), in: ring), .stale)
     }
 

@@ -71,7 +71,9 @@ final class DegradedNodeTests: XCTestCase {
                 let (node, note) = (scene.leader.number, "\(trouble), seed \(seed)")
                 let (leaders, waits) = scene.run(seconds: 24, trouble, of: node)
                 XCTAssertFalse(leaders.dropFirst(19).contains(node), note)
-                XCTAssertLessThanOrEqual(changes(leaders, from: node), 1, "\(note): \(leaders)")
+                XCTAssertFalse(leaders.drop { $0 == node }.contains(node), note)
+                // A leader that loses packets may pass over the preferred member, which then gets the lead from its successor.
+                XCTAssertLessThanOrEqual(changes(leaders, from: node), trouble == .loss ? 2 : 1, "\(note): \(leaders)")
                 XCTAssertEqual(waits.count, 48, note)
                 XCTAssertLessThan(waits.dropFirst(20).max() ?? .zero, .milliseconds(20), note)
                 XCTAssertLessThan(waits.max() ?? .zero, .milliseconds(1_900), note)
@@ -81,7 +83,7 @@ final class DegradedNodeTests: XCTestCase {
                     trouble == .largePackets ? scene.ring[node].process?.outage : scene.ring[node].process?.diversion, note)
                 scene.slow(node, by: 1)
                 // Each further silence has counted as a relapse.
-                if [.largePackets, .flapping].contains(trouble) {
+                if [.loss, .largePackets, .flapping].contains(trouble) {
                     _ = scene.world.run(upTo: Probation.longest) { scene.leader.number == node }
                 }
                 XCTAssertEqual(scene.run(seconds: 14, nil, of: node).leaders.last, node, note)
@@ -100,7 +102,7 @@ final class DegradedNodeTests: XCTestCase {
         let scene = Scene(seed: 1, defect: defect)
         let node = scene.leader.number
         let leaders = (0..<6).flatMap { _ in
-            scene.run(seconds: 2, .flapping, of: node).leaders + scene.run(seconds: 5, nil, of: node).leaders
+            scene.run(seconds: 2, .flapping, of: node).leaders + scene.run(seconds: 6, nil, of: node).leaders
         }
         return changes(leaders, from: node)
     }
