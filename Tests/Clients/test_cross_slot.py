@@ -321,9 +321,11 @@ class OnOwnRing(unittest.TestCase):
     ACCOUNTS = [f'account:{number}' for number in range(40)]
 
     def test_cluster_clients_keep_their_error(self):
-        with contextlib.closing(Ring(settings.binaries, 1, '-redis-cluster')) as ring, contextlib.closing(Link(ring.nodes[0].address)) as link:
-            replies = pipeline(link, [('rename', 'a', 'b'), ('eval', "redis.call('set', 'b', 1)", 1, 'a'),
-                                      ('multi',), ('set', 'a', 1), ('set', 'b', 1), ('exec',), ('dbsize',)])
+        with contextlib.closing(Ring(settings.binaries, 3, '-redis-cluster')) as ring, contextlib.ExitStack() as stack:
+            links = [stack.enter_context(contextlib.closing(Link(node.address))) for node in ring.nodes]
+            leader, = (link for link in links if not pipeline(link, [('get', 'a')])[0].startswith(b'-MOVED'))
+            replies = pipeline(leader, [('rename', 'a', 'b'), ('eval', "redis.call('set', 'b', 1)", 1, 'a'),
+                                        ('multi',), ('set', 'a', 1), ('set', 'b', 1), ('exec',), ('dbsize',)])
         self.assertEqual([replies[index][:10] for index in (0, 1, 5, 6)], [b'-CROSSSLOT'] * 3 + [b':0\r\n'])
 
     def step(self, client, kind, draw):

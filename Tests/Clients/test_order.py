@@ -165,10 +165,10 @@ class Setting(OnSharedRing):
         link.ask(b'client', b'pipeline-order', b'strict')
         self.assertEqual(self.transactions_of_a_pipeline(link), 1)
 
-    def test_a_ring_with_a_log_for_each_slot_keeps_the_order_per_key(self):
-        for flags in ['-sharding', 'always'], ['-redis-cluster']:
+    def test_only_cluster_mode_keeps_the_order_per_key(self):
+        for flags, order in (['-sharding', 'always'], b'strict'), (['-db0', 'single'], b'strict'), (['-redis-cluster'], b'per-key'):
             with contextlib.closing(Ring(settings.binaries, 1, '-replicas', '1', *flags)) as ring:
-                self.assertEqual(ring.nodes[0].ask('CLIENT', 'PIPELINE-ORDER')[1], b'per-key')
+                self.assertEqual(ring.nodes[0].ask('CLIENT', 'PIPELINE-ORDER')[1], order)
 
 
 @unittest.skipUnless(targets.is_torc(), 'about Torc')
