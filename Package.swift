@@ -86,7 +86,7 @@ let package = Package(
         .executable(name: "torc", targets: ["torc", "CTorcStamp"]),
         .executable(name: "torc-sim", targets: ["torc-sim", "CTorcStamp"]),
         .executable(name: "torc-torture", targets: ["torc-torture", "CTorcStamp"]),
-        .library(name: "TorcClient", targets: ["TorcClient", "Client"]),
+        .library(name: "TorcClient", targets: ["TorcClient"]),
     ],
     targets: [
         system("CTorcUV", "libuv1-dev", pkgConfig: "libuv"),
@@ -145,8 +145,6 @@ let package = Package(
         layer("TorcUV", on: ["TorcBase", "TorcCrypto", "CTorcUV"]),
         layer("TorcS3", on: ["TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
-        // What programs import that were written against the first release.
-        .target(name: "Client", dependencies: ["TorcClient"], path: "Sources/Released/Client"),
         layer("TorcFlags", on: ["CTorcGNU", "CTorcCommit"]),
         layer("TorcConsole", on: ["TorcFlags", "TorcBase"]),
         layer("TorcBackupFiles", on: ["TorcS3", "TorcConsole", "TorcCrypto", "TorcBase"]),

@@ -4,12 +4,10 @@ import TorcClient
 /// The status of a ring as people read it.
 enum StatusTable {
     private static let header = [
-        "NODE", "ADDRESS", "ZONE", "STATUS", "LIVENESS", "TARGETS", "HOLDS", "KEYS", "BYTES",
+        "NODE", "ADDRESS", "ZONE", "STATUS", "LIVENESS", "TARGETS", "HOLDS", "KEYS", "BYTES", "REQ/S", "P99", "VERSION", "COMMIT",
     ]
     /// Columns from here on are numbers, and end in line.
     private static let firstNumber = 5
-    /// Where a node says them: nodes of the first release do not.
-    private static let loadHeader = ["REQ/S", "P99", "VERSION", "COMMIT"]
 
     /// More that waits than this is shown in sum, by its kind.
     private static let waitingMax = 10
@@ -20,9 +18,8 @@ enum StatusTable {
         if !status.ring.isEmpty {
             lines.append("ring: " + status.ring.map { "\($0.name) \($0.value)" }.joined(separator: ", "))
         }
-        let showsLoad = status.nodes.contains { $0.version != nil }
         lines += Columns.lines(
-            [header + (showsLoad ? loadHeader : [])] + status.nodes.map { row($0) + (showsLoad ? load($0) : []) },
+            [header] + status.nodes.map { row($0) + load($0) },
             firstNumber: firstNumber)
         for node in status.nodes where node.isReader {
             let lag = node.figures.first { $0.name == "lag_ms" }.flatMap { UInt64($0.value) }

@@ -4,7 +4,6 @@ import TorcClient
 /// DATABASES: what each database holds and how it is used, and what that takes of each node.
 enum UsageTable {
     static func lines(of status: TorcStatus) -> [String] {
-        guard !status.databases.isEmpty else { return ["this node is of an earlier release, and knows no figures of databases"] }
         let header: [String] = ["DATABASE", "LEADER", "POLICY", "DURABILITY", "KEYS", "BYTES", "LIMIT", "HIT RATE", "EVICTED"]
         let leader: String? = status.ring.first { $0.name == "leader" }?.value
         return Columns.lines([header] + status.databases.map { row($0, ringLeader: leader) }, firstNumber: 4) + [""]

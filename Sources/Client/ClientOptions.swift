@@ -8,7 +8,7 @@ public struct ClientOptions: Sendable {
     public var learnDelay: Duration
     public var learnInterval: Duration
     /// Whose keys are read and written, 0 to 255. Database 0 is spread over the ring; each of the others lives in one slot, so any
-    /// of its keys can be written in one step. A node of the first release refuses requests for these.
+    /// of its keys can be written in one step.
     public var database: Int
     /// As whom each connection logs in; nil: `default`.
     public var user: String?

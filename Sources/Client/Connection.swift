@@ -37,8 +37,6 @@ final class Connection {
     /// Whether a request was answered on it: then its server may be tried again when it breaks. What stands behind a balancer's
     /// address is another node each time.
     private(set) var hasAnswered = false
-    /// Whether the node knows the question SLOTS.
-    var tellsSlots = true
 
     /// - Parameters:
     ///   - node: that is to be behind it; nil: whichever is.

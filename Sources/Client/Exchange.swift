@@ -22,8 +22,6 @@ struct Exchange {
     enum Question {
         /// Who leads which slot.
         case slots
-        /// The same of a node that does not know that question: which servers there are.
-        case status
         /// Whether the node behind a new connection is the one that was to be reached.
         case name
         /// Whether a node that says nothing still leads a slot.

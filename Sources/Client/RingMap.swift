@@ -9,8 +9,6 @@ import TorcModel
 ///   new leader, and the next request of that slot goes there.
 /// - **Many changes**, as when a node dies or joins, are not met slot by slot: after the first one all is asked anew, once a
 ///   second at most.
-/// - A node of an earlier release does not know the question. Then the addresses come from STATUS, and who leads a slot from
-///   the first answer of each.
 struct RingMap {
     struct Node: Equatable {
         let id: String
@@ -35,7 +33,7 @@ struct RingMap {
     /// Nothing is known.
     init() { (ring, nodes, indices) = (nil, [], [:]) }
 
-    /// Reads what a node answers to SLOTS, or to STATUS: then no slot has a leader yet. Nil when it is neither.
+    /// Reads what a node answers to SLOTS. Nil if it is something else.
     /// - Parameter database: the number of the client's database.
     init?(json: [UInt8], database: Int = 0) {
         guard let tree = JSONReader.read(json), case .array(let members)? = tree["nodes"] else { return nil }

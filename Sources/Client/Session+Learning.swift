@@ -8,7 +8,7 @@ extension Session {
 
     /// Asks for the map where it is outdated, behind what has been sent.
     func renewMap() {
-        guard map.isOutdated, let home = homeConnection, home.tellsSlots else { return }
+        guard map.isOutdated, let home = homeConnection else { return }
         guard askedAt == 0 || now >= askedAt + Session.renewalMin else { return }
         ask(.slots, home)
     }
@@ -16,16 +16,12 @@ extension Session {
     /// Asks which servers there are, when nobody else waits for an answer.
     func learn() {
         guard let home = homeConnection, home.isIdle else { return }
-        ask(home.tellsSlots ? .slots : .status, home)
+        ask(.slots, home)
     }
 
     func ask(_ question: Exchange.Question, _ connection: Connection, about key: [UInt8] = [], in database: Database = .zero) {
-        var request = JSONRequest(kind: .slots, key: key, database: database)
-        switch question {
-        case .slots: askedAt = max(now, 1)
-        case .status: request = JSONRequest(kind: .status)
-        case .name, .leader: break
-        }
+        let request: JSONRequest = JSONRequest(kind: .slots, key: key, database: database)
+        if case .slots = question { askedAt = max(now, 1) }
         var bytes: [UInt8] = []
         guard (try? request.write(to: &bytes)) != nil else { return }
         var exchange = Exchange(request, bytes: bytes, asker: .session(question))
@@ -36,7 +32,7 @@ extension Session {
 
     func onAnswer(_ answer: Answer, to question: Exchange.Question, from connection: Connection) {
         switch question {
-        case .slots, .status: onMap(answer, from: connection)
+        case .slots: onMap(answer, from: connection)
         case .name: onName(answer, from: connection)
         case .leader(let slot, let node): onLeader(answer, of: slot, insteadOf: node)
         }
@@ -48,11 +44,7 @@ extension Session {
             connection.node = node
             if case .open = routes[node] {} else { routes[node] = .open(connection) }
         }
-        guard let news = answer.response.value.flatMap({ RingMap(json: $0, database: options.database) }) else {
-            guard answer.error?.code == .refused, !answer.isTurnedAway, connection.tellsSlots else { return }
-            connection.tellsSlots = false
-            return learn()
-        }
+        guard let news = answer.response.value.flatMap({ RingMap(json: $0, database: options.database) }) else { return }
         map = news
         servers.learn(news.nodes.map(\.address))
     }

@@ -21,7 +21,7 @@ extension Session {
             if hasSuccessors(connection, node) { onBroken(connection, "no word, and others have taken its place") }
             return
         }
-        let others = connections.filter { $0 !== connection && $0.isProven && $0.tellsSlots && !isSilent($0, time) }
+        let others = connections.filter { $0 !== connection && $0.isProven && !isSilent($0, time) }
         if let other = others.first {
             ask(.leader(of: slot, insteadOf: node), other, about: exchange.key, in: exchange.database)
         } else {

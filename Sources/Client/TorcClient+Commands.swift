@@ -73,7 +73,6 @@ extension TorcClient {
         guard command.mayWait, command.words.count <= RESPCommand.jsonWordsMax else {
             return submit(request, as: command, finish: finish)
         }
-        let finish: Finish = Self.reportingCrossSlot(of: request, to: finish)
         let isTaken = engine.run { $0.sideLines.add(WaitingCommand(request, command, in: $0, finish: finish), as: ticket) }
         if !isTaken { finish(.failure(TorcError(.closed, "the client was closed"))) }
     }

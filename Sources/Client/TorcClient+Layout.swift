@@ -16,15 +16,4 @@ extension TorcClient {
         let command: LoneCommand = try LoneCommand(words, in: database)
         return command.spansSlots ? try LoneCommand(words, in: .zeroInOneSlot) : command
     }
-
-    /// Reports an earlier release's refusal as `invalidRequest`, like every other mistake in a request.
-    static func reportingCrossSlot(of request: JSONRequest, to finish: @escaping Finish) -> Finish {
-        guard request.database == .zeroInOneSlot else { return finish }
-        return { outcome in
-            guard let message = try? outcome.get().response.error,
-                message.hasPrefix("CROSSSLOT") || message == JSONRequest.batchSpansSlots
-            else { return finish(outcome) }
-            finish(.failure(TorcError(.invalidRequest, message)))
-        }
-    }
 }

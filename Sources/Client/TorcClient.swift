@@ -126,7 +126,6 @@ extension TorcClient {
     func submit(_ request: JSONRequest, as command: LoneCommand? = nil, finish: @escaping @Sendable (Exchange.Outcome) -> Void) {
         var request = request
         if case .operation(let operation) = request.kind { request.database = database(for: operation) }
-        let finish: Finish = Self.reportingCrossSlot(of: request, to: finish)
         let isWrite = if case .operation(let operation) = request.kind { operation.isWrite } else { command?.isWrite == true }
         if isWrite, request.name == nil {
             let sequence = lastSequence.add(1, ordering: .relaxed).newValue

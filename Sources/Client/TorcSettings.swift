@@ -37,7 +37,7 @@ public struct TorcSettings: Equatable, Sendable {
     public let scriptTimeLimit: Duration
     /// The databases that have settings of their own, by number.
     public let databases: [Int: TorcDatabaseSettings]
-    /// The parameters of the ring and then of its databases, as `RING` takes them. A node of an earlier release reports fewer.
+    /// The parameters of the ring and then of its databases, as `RING` takes them.
     package let assignments: [String]
     /// All of it, as the node sent it: one JSON object.
     public let json: String

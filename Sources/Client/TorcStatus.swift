@@ -19,7 +19,7 @@ public struct TorcStatus: Equatable, Sendable {
         public let keys: UInt64?
         /// Of its keys and values.
         public let bytes: UInt64?
-        /// Of its program; the first release does not say it.
+        /// Of its program; nil if the node does not answer.
         public let version: String?
         /// The first digits of the commit that its program was built from, or nil if that is unknown.
         public let commit: String?
@@ -54,11 +54,11 @@ public struct TorcStatus: Equatable, Sendable {
     public let nodes: [Node]
     public let waiting: [Waiting]
     public let warnings: [Warning]
-    /// Database 0, and those that have keys or settings or have been read. Empty if the node is of an earlier release.
+    /// Database 0, and those that have keys or settings or have been read.
     public let databases: [Database]
-    /// What has happened, what users notice and what to do, in a few sentences. Nil if the node is of an earlier release.
+    /// What has happened, what users notice and what to do, in a few sentences.
     public let summary: String?
-    /// How many more nodes may fail before some key is unavailable. Nil if the node is of an earlier release.
+    /// How many more nodes may fail before some key is unavailable.
     public let failuresTolerated: UInt64?
     /// All of it, as the node sent it: one JSON object.
     public let json: String

@@ -17,9 +17,9 @@ final class StatusTableTests: XCTestCase {
             StatusTable.lines(of: status),
             [
                 "ring: id r1, replicas 3",
-                "NODE     ADDRESS         ZONE  STATUS  LIVENESS  TARGETS  HOLDS  KEYS  BYTES",
-                "server1  127.0.0.1:8081  -     active  alive       16384  16384  1200  90000",
-                "s2       [::1]:8082      east  active  suspect         ?      ?     ?      ?",
+                "NODE     ADDRESS         ZONE  STATUS  LIVENESS  TARGETS  HOLDS  KEYS  BYTES  REQ/S  P99  VERSION  COMMIT",
+                "server1  127.0.0.1:8081  -     active  alive       16384  16384  1200  90000      ?    -        ?       ?",
+                "s2       [::1]:8082      east  active  suspect         ?      ?     ?      ?      ?    -        ?       ?",
                 "s2: copy of 12 slots: waiting for server1 to answer",
             ])
     }

@@ -26,8 +26,8 @@ final class FakeServer: Sendable {
     private let slots: Script
     private let state = Mutex(State())
 
-    /// - Parameter slots: answers the question SLOTS; by default as a node does that does not know it.
-    init(slots: @escaping Script = { _ in Canned.error("unknown type \\\"SLOTS\\\"") }, _ script: @escaping Script) throws {
+    /// - Parameter slots: answers the question SLOTS; by default with an error.
+    init(slots: @escaping Script = { _ in Canned.error("no slots") }, _ script: @escaping Script) throws {
         self.script = script
         self.slots = slots
         listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
@@ -133,7 +133,7 @@ enum Canned {
     static func error(_ text: String) -> FakeServer.Reaction {
         .answer(#"{"type":"RESPONSE","key":"k","status":"ERROR","error":"\#(text)","node":"a"}"#)
     }
-    static func status(_ servers: [FakeServer]) -> FakeServer.Reaction {
+    static func nodes(_ servers: [FakeServer]) -> FakeServer.Reaction {
         let nodes = servers.map { #"{\"id\":\"n\",\"addr\":\"\#($0.address)\",\"liveness\":\"alive\"}"# }
         return .answer(
             #"{"type":"RESPONSE","status":"SUCCESS","value":"{\"ring\":{},\"nodes\":[\#(nodes.joined(separator: ","))],\"waiting\":[]}"}"#

@@ -52,13 +52,6 @@ final class LoginTests: XCTestCase {
         }
     }
 
-    func test_login_atAReleaseWithoutUsers_servesOnlyTheDefaultUser() async throws {
-        let old = try server(refusal: #"unknown type \"AUTH\""#)
-        try await client([old], user: nil).set("k", "v")
-        let error = await failureOfWrite(try client([old]))
-        XCTAssertEqual(error?.code, .unavailable)
-    }
-
     func test_write_turnedAwayWhenSentAgain_hasAnUnknownOutcome() async throws {
         for second in [try server(refusal: Self.wrong), try server(refusal: nil, then: Canned.error("NOPERM no more"))] {
             let error = await failureOfWrite(try client([server(refusal: nil, then: .hangUp), second]))

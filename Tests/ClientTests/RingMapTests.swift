@@ -32,7 +32,7 @@ final class RingMapTests: XCTestCase {
         XCTAssertEqual(map(#"{"nodes":[{"id":"a"},{"addr":"a:1"},{"id":"b","addr":"nowhere"},7]}"#)?.nodes, [])
     }
 
-    func test_status_hasNodesAndNoLeaders() throws {
+    func test_nodesWithoutSlots_leadNone() throws {
         let map = try XCTUnwrap(
             map(
                 #"{"nodes":[{"id":"a","addr":"a:1","status":"gone"},{"id":"b","addr":"b:1","status":"active","liveness":"alive"}]}"#

@@ -84,7 +84,7 @@ final class RingRoutingTests: XCTestCase {
         let before = ring.servers[0].lines.count
         for key in keys(20, of: 0) { try await client.set(key, "v") }
         XCTAssertEqual(ring.servers[0].lines.count, before)
-        XCTAssertEqual(ring.servers[1].lines.last?.hasPrefix(#"{"type":"SET_IN_DATABASE","database":7,"#), true)
+        XCTAssertEqual(ring.servers[1].lines.last?.hasPrefix(#"{"type":"SET","database":7,"#), true)
         ring.change { state in
             state.faults[1] = { _ in .ignore }
             state.leaders[slot] = 0

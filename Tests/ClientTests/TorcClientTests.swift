@@ -205,11 +205,12 @@ final class TorcClientTests: XCTestCase {
     func test_serverDies_clientGoesOnWithOneItLearnedOf() async throws {
         let second = try serve { _ in Canned.value("v", node: "b") }
         let learned = Mutex(0)
-        let first = try serve { line in
-            guard line.contains("STATUS") else { return Canned.value("v", node: "a") }
-            learned.withLock { $0 += 1 }
-            return Canned.status([second])
-        }
+        let first = try FakeServer(
+            slots: { _ in
+                learned.withLock { $0 += 1 }
+                return Canned.nodes([second])
+            }, { _ in Canned.value("v", node: "a") })
+        servers.append(first)
         let client = try client([first], learns: true)
         let before = try await client.get("k")
         XCTAssertEqual(before?.node, "a")
@@ -306,13 +307,6 @@ final class TorcClientTests: XCTestCase {
                 #"{"type":"BATCH","value":"{\"type\":\"SET\",\"key\":\"{k}1\",\"value\":\"a\"}\n"#
                     + #"{\"type\":\"SET\",\"key\":\"{k}2\",\"value\":\"b\"}\n","seq":5}"#,
             ])
-    }
-
-    func test_batchOfSeveralSlots_thatAShardedRingRefuses_isAnInvalidRequest() async throws {
-        let client = try client([try serve { _ in Canned.error(JSONRequest.batchSpansSlots) }])
-        await assertFails(.invalidRequest, saying: "one slot") { () async throws(TorcError) in
-            try await client.setAll([("a", []), ("b", [])])
-        }
     }
 
     func test_conflictWithNothing_hasNoValue() async throws {

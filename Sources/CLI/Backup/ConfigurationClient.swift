@@ -29,10 +29,9 @@ struct ConfigurationClient {
     }
 
     /// Stops at the first error: a later user may be `default off`, which relies on an earlier one to administer the ring.
-    func set(_ users: [SavedUser], over existing: [SavedUser]) throws(CLIError) {
+    func set(_ users: [SavedUser]) throws(CLIError) {
         for user in users {
-            let isLimited: Bool = existing.contains { $0.name == user.name && $0.limitsDatabases }
-            _ = try send(user.request(resetsDatabases: isLimited), needing: "acl|setuser")
+            _ = try send(user.request, needing: "acl|setuser")
         }
     }
 
@@ -46,7 +45,6 @@ struct ConfigurationClient {
             let reply: RedisReply = try server.ask(request)
             guard let text = reply.errorText else { return reply }
             if text.hasPrefix("NOPERM") { throw .denied("user \(user) lacks the permission +\(permission)") }
-            if text.lowercased().hasPrefix("err unknown") { throw .denied("the ring runs an earlier release (\(text))") }
             throw reply.isPassingError ? .unreachable("the ring says: \(text)") : .refused("the ring says: \(text)")
         }
     }

@@ -64,7 +64,7 @@ struct ConfigurationRestore {
         let existing: [SavedUser] = try ring.users()
         let plan: UserPlan = UserPlan(
             saved: users, existing: existing, operatorName: operatorName, replaces: question.replacesUsers)
-        try ring.set(plan.changes, over: existing)
+        try ring.set(plan.changes)
         for warning in plan.warnings { RingConfiguration.warn(warning) }
         return plan.changes.count
     }

@@ -20,7 +20,7 @@ final class CutReader {
     private let indices: Range<Int>
     private let olderVersions: [Version]?
     private let onPiece: (SlotPiece) throws(CLIError) -> Void
-    private var cut: UInt64?
+    private var cut: UInt64 = 0
     private var pace: Pace
     private var progress: ProgressLine = ProgressLine()
     private var bytesRead: UInt64 = 0
@@ -42,12 +42,9 @@ final class CutReader {
             if attempt > 0 { RingConfiguration.warn("the ring could not keep the backup's point in time; starting over") }
             sleep(seconds)
             (cut, bytesRead) = (try source.openCut(), 0)
-            defer { if let cut { source.close(cut: cut) } }
-            onStart(cut.map(Timestamp.init(milliseconds:)) ?? BackupCommand.now)
-            guard try addAllSlots() else { continue }
-            // A rolling upgrade may have ended meanwhile, and let the first transactions in.
-            guard cut == nil, let late = try source.openCut() else { return }
-            source.close(cut: late)
+            defer { source.close(cut: cut) }
+            onStart(Timestamp(milliseconds: cut))
+            if try addAllSlots() { return }
         }
         throw CLIError(
             message:

@@ -64,7 +64,7 @@ struct RingPlace {
         try ServerLine(to: node, access, patience: patience)
     }
 
-    /// Tells the ring the age of its backup or archive. It is tried once at each node, and a ring of an earlier release does not take it.
+    /// Tells the ring the age of its backup or archive. It is tried once at each node.
     func report(_ note: RingNote, asOf time: Timestamp, patience: Duration = .seconds(2)) {
         let target: String = "\(HTTPNodeRequest.backupsPath)?time_ms=\(time.milliseconds)&archive=\(note == .archive)"
         for node in servers {

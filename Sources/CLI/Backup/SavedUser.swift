@@ -5,7 +5,7 @@ import TorcRedis
 struct SavedUser: Equatable {
     private static let space: UInt8 = 0x20
     /// Like `reset`, which would also set the flag `sanitize-payload`.
-    static let clearingRules: [String] = ["resetpass", "resetkeys", "resetchannels", "nocommands", "clearselectors"]
+    static let clearingRules: [String] = ["resetpass", "resetkeys", "resetchannels", "nocommands", "clearselectors", "alldbs"]
 
     let name: [UInt8]
     /// Each selector is one rule, since a pattern inside it may end with a parenthesis.
@@ -63,10 +63,8 @@ struct SavedUser: Equatable {
     }
 
     /// Creates or replaces the user in one step. Safe to repeat.
-    /// - Parameter resetsDatabases: earlier releases refuse `alldbs`, so it is sent only for a user that `limitsDatabases` now.
-    func request(resetsDatabases: Bool) -> RedisRequest {
-        let head: [[UInt8]] = [word("ACL"), word("SETUSER"), name] + (resetsDatabases ? [word("alldbs")] : [])
-        return RedisRequest(words: head + Self.clearingRules.map { word($0) } + rules)
+    var request: RedisRequest {
+        RedisRequest(words: [word("ACL"), word("SETUSER"), name] + Self.clearingRules.map { word($0) } + rules)
     }
 
     private static func isPassword(_ rule: [UInt8]) -> Bool { rule.first == UInt8(ascii: "#") }

@@ -14,8 +14,8 @@ extension ServerLine {
     }
 
     /// - Returns: the body of an answer that succeeded; nil: `410 Gone`.
-    /// - Parameter mayBeUnknown: also return nil for a path that the server does not have.
-    func readAnswer(mayBeUnknown: Bool = false) throws(CLIError) -> [UInt8]? {
+    /// - Parameter reportsDenial: throw `denied` for a 403, instead of `refused`.
+    func readAnswer(reportsDenial: Bool = false) throws(CLIError) -> [UInt8]? {
         let words = String(decoding: try readLine(), as: UTF8.self).split(separator: " ")
         guard words.count >= 2, words[0].hasPrefix("HTTP/"), let status = Int(words[1]) else {
             throw .refused("the server does not speak HTTP: it is no node of Torc")
@@ -34,9 +34,7 @@ extension ServerLine {
         switch status {
         case 200, 204: return body
         case 410: return nil
-        case 404 where mayBeUnknown: return nil
-        case 403 where mayBeUnknown: throw .denied(Self.reason(body))
-        case 404: throw .refused("the server is of an earlier release, which cannot do this: upgrade the ring first")
+        case 403 where reportsDenial: throw .denied(Self.reason(body))
         // Else there is no room for more.
         case 503 where !isPassing: throw CLIError(message: Self.reason(body), code: .unavailable)
         case 503, 504: throw .unreachable(Self.reason(body))

@@ -10,18 +10,17 @@ final class SlotSource {
 
     init(_ ring: RingLine) { self.ring = ring }
 
-    /// - Returns: the number of a new `Cut`, or nil if the ring is of a release that has none.
-    func openCut() throws(CLIError) -> UInt64? {
+    /// - Returns: the number of a new `Cut`.
+    func openCut() throws(CLIError) -> UInt64 {
         asked = nil
         let body: [UInt8]? = try ring.retrying { line throws(CLIError) in
             try line.ask("POST", HTTPSlotsRequest.cutsPath, [])
-            return try line.readAnswer(mayBeUnknown: true)
+            return try line.readAnswer(reportsDenial: true)
         }
-        guard let body else { return nil }
-        guard let number = UInt64(String(decoding: body.dropLast(), as: UTF8.self)) else {
+        guard let body, let number = UInt64(String(decoding: body.dropLast(), as: UTF8.self)) else {
             throw .unreachable("a server sent no number for the backup's cut")
         }
-        return number == 0 ? nil : number
+        return number
     }
 
     /// It is tried once, since the nodes also close a cut by themselves.

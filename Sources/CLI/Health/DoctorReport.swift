@@ -18,11 +18,8 @@ struct DoctorReport {
 
     init(asking ring: RingInspector, backups: (folder: String, store: BackupStore)?) throws(CLIError) {
         let status: TorcStatus = try ring.status()
-        var checkups: [JSONValue] = []
-        do { checkups = try ring.ask(.inspect(id: nil)).elements } catch {
-            // A node of an earlier release refuses the question.
-            guard error.code == .refused, error.denial == nil else { throw CLIError(error) }
-        }
+        let checkups: [JSONValue]
+        do { checkups = try ring.ask(.inspect(id: nil)).elements } catch { throw CLIError(error) }
         self.init(status, checkups: checkups)
         guard let (folder, store) = backups else { return }
         findings.append(BackupAge.check(folder, in: store, ring: status.ring.first { $0.name == "id" }?.value))
@@ -52,7 +49,7 @@ struct DoctorReport {
 
     private var versions: [Finding] {
         let groups: [String: [TorcStatus.Node]] = Dictionary(grouping: status.nodes.filter { $0.holds != nil }) {
-            ($0.version ?? "0.1.0") + ($0.commit.map { " (\($0))" } ?? "")
+            ($0.version ?? "?") + ($0.commit.map { " (\($0))" } ?? "")
         }
         guard groups.count > 1 else { return groups.keys.map { Finding(.versions, .ok, "the nodes run \($0)") } }
         let list: [String] = groups.map { "\($0) at \($1.map(\.id).joined(separator: ", "))" }.sorted()
@@ -62,7 +59,7 @@ struct DoctorReport {
     private func unchecked(besides checked: Set<String>) -> [Finding] {
         status.nodes.filter { $0.holds != nil && !checked.contains($0.id) }.map {
             let text: String =
-                "it was not checked, since it is too busy or a node is of an earlier release: see torc STATUS for its warnings"
+                "it was not checked, since it is too busy: see torc STATUS for its warnings"
             return Finding(.versions, .warning, node: $0.id, text)
         }
     }

@@ -36,7 +36,7 @@ struct StandbyConfiguration {
         let existing: [SavedUser] = try ring.configuration.users()
         let plan: StandbyUserPlan = StandbyUserPlan(
             source: users, standby: existing, copied: Set(copied), operatorName: word(ring.place.user))
-        try ring.configuration.set(plan.changes, over: existing)
+        try ring.configuration.set(plan.changes)
         try ring.configuration.remove(users: plan.removed)
         return plan
     }

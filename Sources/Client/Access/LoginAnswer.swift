@@ -29,10 +29,6 @@ struct LoginAnswer {
 
     private static func verdict(_ error: String, _ user: String) -> Verdict {
         if error.contains("TRYAGAIN") { return .later(TorcError(.unavailable, error)) }
-        if error.hasPrefix("unknown type") {
-            // Clients are given their password before the ring is.
-            return user == "default" ? .accepted : .failed(TorcError(.unavailable, "it is of a release that has no users"))
-        }
         guard let denial = TorcError.Denial(ofAnswer: error) else { return .failed(TorcError(.unavailable, error)) }
         let wrong = "wrong password for user \(user), or that user is unknown or switched off"
         return .failed(TorcError(.refused, denial == .wrongPassword ? wrong : error, denial: denial))

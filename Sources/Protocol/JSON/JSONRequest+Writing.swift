@@ -11,7 +11,10 @@ extension JSONRequest {
             throw JSONRequestError(error, id: id)
         }
         writeType(to: &output)
-        if database.number != 0 { writeDatabase(to: &output) }
+        if database.number != 0 {
+            JSONText.append(literal: ",\"database\":", to: &output)
+            JSONNumber.append(UInt64(database.number), to: &output)
+        }
         if let id {
             JSONText.append(literal: ",\"id\":", to: &output)
             output.append(contentsOf: id)
@@ -54,14 +57,6 @@ extension JSONRequest {
             break
         case .operation(.write(let write)): JSONText.append(write.jsonType, to: &output)
         }
-    }
-
-    /// Right behind the type. Nodes of the first release pass over a field that they do not know, and would read or write database
-    /// 0; a type that they do not know they refuse. Asking each server first would cost every connection a round trip.
-    private func writeDatabase(to output: inout [UInt8]) {
-        output.removeLast()
-        JSONText.append(literal: "_IN_DATABASE\",\"database\":", to: &output)
-        JSONNumber.append(UInt64(database.number), to: &output)
     }
 
     private func write(_ operation: Operation, to output: inout [UInt8]) {

@@ -17,8 +17,6 @@ package struct JSONRequest: Equatable, Sendable {
         indirect case auth(user: [UInt8]?, password: [UInt8])
     }
 
-    package static let batchSpansSlots: String = "keys of a batch must be of one slot: give them one {tag}"
-
     package let kind: Kind
     /// 1 to `Limits.keyBytesMax` bytes of UTF-8; empty where there is none.
     package var key: [UInt8]

@@ -46,7 +46,7 @@ struct ConfigurationImport {
 
     func apply() throws(CLIError) {
         try ring.set(newSettings)
-        try ring.set(plan.changes, over: existing)
+        try ring.set(plan.changes)
     }
 
     /// What `apply` writes, such as "1 user (shop)". Nil if nothing was asked for.

@@ -21,7 +21,7 @@ struct UserConversion {
     private(set) var obstacles: [String] = []
 
     init(_ source: SourceConfiguration, ring existing: [SavedUser]) {
-        let clearing: [[UInt8]] = (SavedUser.clearingRules + ["alldbs", "off"]).map { word($0) }
+        let clearing: [[UInt8]] = (SavedUser.clearingRules + ["off"]).map { word($0) }
         let opensChannels: Bool = source.settings["acl-pubsub-default"]?.lowercased() == "allchannels"
         for (name, rules) in source.users.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             var book: UserBook = UserBook(tokenKey: [])

@@ -115,7 +115,7 @@ final class LiveExport {
     /// A cut above every write that has been acknowledged.
     private func presentCut() throws(CLIError) -> UInt64 {
         let source: SlotSource = SlotSource(place.connect())
-        let cut: UInt64 = try source.openCut() ?? 0
+        let cut: UInt64 = try source.openCut()
         source.close(cut: cut)
         return cut
     }
