@@ -23,9 +23,9 @@ def talk(address, said, context=None):
 class GuardedNode(Node):
     host = HOST
 
-    def start(self, *flags, starter=(), binaries=None):
+    def start(self, *flags, starter=()):
         place = ['-id', self.name, '-addr', f'{self.host}:{self.port}', '-data', 'data', '-fsync', 'never', '-transfer-rate', '0']
-        self.launch([*starter, os.path.join(binaries or settings.binaries, 'torc-node'), *place, *map(str, flags)], self.folder)
+        self.launch([*starter, os.path.join(settings.binaries, 'torc-node'), *place, *map(str, flags)], self.folder)
         return self
 
     @property

@@ -28,7 +28,7 @@ def order(node, text, of=None):
 
 
 class SecretTests(GuardedCase):
-    def relayed(self, *flags, binaries=None):
+    def relayed(self, *flags):
         """A node that the others reach through a relay."""
         port, door = free_ports(2)
         node = self.node(port)
@@ -36,11 +36,11 @@ class SecretTests(GuardedCase):
         self.addCleanup(node.relay.close)
         node.door = f'{HOST}:{door}'
         node.flags = ['-advertise', node.door, *flags]
-        return node.start(*node.flags, binaries=binaries).await_ready()
+        return node.start(*node.flags).await_ready()
 
-    def ring(self, count, *flags, binaries=None):
-        first = self.relayed(*flags, binaries=binaries)
-        nodes = [first] + [self.relayed(*flags, '-join', first.door, binaries=binaries) for _ in range(count - 1)]
+    def ring(self, count, *flags):
+        first = self.relayed(*flags)
+        nodes = [first] + [self.relayed(*flags, '-join', first.door) for _ in range(count - 1)]
         self.settle(nodes)
         return nodes
 
@@ -214,9 +214,8 @@ class SecretTests(GuardedCase):
         self.assertGreaterEqual(first.log.count('the link to'), before + 2)
 
     def test_an_upgrade_by_restarts_never_sends_the_secret(self):
-        """TORC_OLDER_BIN names the programs of an earlier version to begin with."""
         if settings.short: self.skipTest('takes long')
-        nodes = self.ring(3, binaries=os.environ.get('TORC_OLDER_BIN'))
+        nodes = self.ring(3)
         secret, both = self.secret('ring'), Path(self.folder, 'both')
         both.write_text('none\n' + secret.read_text())
         for node in nodes:

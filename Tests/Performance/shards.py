@@ -1,11 +1,10 @@
-"""Rings that split and merge: their speed beside the last release, and how long a change of shape holds writes."""
+"""Rings that split and merge: their speed beside a shard for each slot, and how long a change of shape holds writes."""
 
 import concurrent.futures
 import datetime
 import functools
 import pathlib
 import signal
-import subprocess
 import threading
 import time
 from collections.abc import Callable
@@ -50,9 +49,8 @@ def rate(generator: loads.Generator, load: Load, shape: str, store: Torc) -> flo
     return result
 
 
-def with_last_release(count: int) -> list[Torc]:
-    released = subprocess.check_output([pathlib.Path(__file__).parents[2] / "scripts" / "build-release"], text=True).strip()
-    return [Torc(count, "-fsync", "always", binaries=binaries, storage="rocksdb") for binaries in (None, released)]
+def new_ring(count: int, *flags: str) -> Torc:
+    return Torc(count, "-fsync", "always", *flags, storage="rocksdb")
 
 
 def on_new_rings(measure: Callable[[], list[Row]]) -> list[Row]:
@@ -66,34 +64,31 @@ def on_new_rings(measure: Callable[[], list[Row]]) -> list[Row]:
 
 
 def databases() -> list[Row]:
-    """Database 0 beside database 1 of the same ring, and that beside database 1 of the last release."""
+    """Database 0 beside database 1 of the same ring."""
     generator = loads.Generator()
-    today, released = with_last_release(3)
-    sides = [(today, 0), (today, 1), (released, 1)]
-    for store, database in sides:
+    store = new_ring(3)
+    for database in (0, 1):
         reference_loads.prepare(store, database, reference.shape(1, 1, 0).keys)
-    followers = {store: [node for node in store.nodes if node is not store.ring.leader("db1")] for store in (today, released)}
+    followers = [node for node in store.nodes if node is not store.ring.leader("db1")]
 
-    def run(load: Load, shape: str, store: Torc, database: int) -> float:
-        result = generator.run(load, reference.shape(*SHAPES[shape][:2], DATABASE_MILLISECONDS[shape]), followers[store], database)[0]
+    def run(load: Load, shape: str, database: int) -> float:
+        result = generator.run(load, reference.shape(*SHAPES[shape][:2], DATABASE_MILLISECONDS[shape]), followers, database)[0]
         reference_loads.clear(store, database)
-        usage.await_background(today.pids + released.pids, lambda: True)
+        usage.await_background(store.pids, lambda: True)
         return result
 
     rows = []
     for load in reference_loads.ALL:
         for shape in SHAPES:
-            zero, one, old = interleaved(*(functools.partial(run, load, shape, *side) for side in sides), times=ROUNDS_PER_RING)
-            rows.append(Row("Database 0 ÷ database 1", load.name, "requests/s", AT_LEAST, None, zero, one, column=shape))
-            rows.append(Row("Database 1 ÷ the last release", load.name, "requests/s", AT_LEAST, None, one, old, column=shape))
-    today.end()
-    released.end()
-    return sorted(rows, key=lambda row: row.table)
+            sides = interleaved(*(functools.partial(run, load, shape, database) for database in (0, 1)), times=ROUNDS_PER_RING)
+            rows.append(Row("Database 0 ÷ database 1", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
+    store.end()
+    return rows
 
 
 def speed(count: int) -> list[Row]:
     generator = loads.Generator()
-    stores = with_last_release(count)
+    stores = [new_ring(count), new_ring(count, "-sharding", "always")]
     for store in stores:
         loads.prepare(store, database=0)
         store.load(settings.amount(1_000, reference_loads.KEYS))
@@ -103,7 +98,7 @@ def speed(count: int) -> list[Row]:
     for load in LOADS:
         for shape in list(SHAPES)[: 1 if load.name == "MSET of 10" else 2]:
             sides = interleaved(*(functools.partial(rate, generator, load, shape, store) for store in stores), times=ROUNDS_PER_RING)
-            rows.append(Row(f"{count} nodes ÷ the last release", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
+            rows.append(Row(f"{count} nodes ÷ -sharding always", load.name, "requests/s", AT_LEAST, None, *sides, column=shape))
     for store in stores:
         store.end()
     return rows

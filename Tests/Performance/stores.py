@@ -13,8 +13,8 @@ from relay import Relay
 class Torc:
     """A ring."""
 
-    def __init__(self, count, *flags, binaries=None, **more):
-        self.ring = processes.Ring(binaries or settings.binaries, count, *flags, **more)
+    def __init__(self, count, *flags, **more):
+        self.ring = processes.Ring(settings.binaries, count, *flags, **more)
 
     @property
     def nodes(self): return self.ring.nodes

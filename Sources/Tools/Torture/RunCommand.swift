@@ -37,9 +37,7 @@ enum RunCommand {
     private static func prepare(_ plan: TorturePlan) -> String? {
         setenv("SWIFT_BACKTRACE", "enable=no", 1)
         Signal.ignoreBrokenPipe()
-        for case let program? in [plan.program, plan.previousProgram] where access(program, X_OK) != 0 {
-            return "there is no \(program)"
-        }
+        guard access(plan.program, X_OK) == 0 else { return "there is no \(plan.program)" }
         guard ChildProcess.run(["true"]) else { return "there is no setpriv (package util-linux)" }
         guard Files.makeFolder(plan.folder) else { return "\(plan.folder) cannot be made" }
         return nil

@@ -20,10 +20,8 @@ enum TortureCommand {
                 .value("dir", "DIR", \.dir, .text, "data, logs and history (default ./torture-SEED)"),
                 .value("history", "FILE", \.history, .text, "the history (default history.txt there)"),
                 .value("bin", "DIR", \.bin, .text, "where torc-node is (default TORC_BIN, else beside this program)"),
-                .value("previous", "DIR", \.previous, .text, "where an earlier torc-node is: every second node begins with it"),
                 .value("evict-after", "TIME", \.evictAfter, .duration, "as torc-node -evict-after"),
                 .value("pause", "TIME", \.pause, .duration, "the longest time that a node is paused"),
-                .toggle("plain", \.isPlain, "strings in database 0 only, as nodes of the first release need it"),
                 .toggle("keep", \.keeps, "keeps the folder of a good run too"),
             ])
     }

@@ -7,10 +7,10 @@ enum ClientRole {
     /// Collections, by Redis's commands.
     case collections
 
-    init(client: Int, isPlain: Bool) {
+    init(client: Int) {
         switch client % 3 {
-        case 2 where !isPlain: self = .scripts
-        case 0 where !isPlain: self = .collections
+        case 2: self = .scripts
+        case 0: self = .collections
         default: self = .json
         }
     }

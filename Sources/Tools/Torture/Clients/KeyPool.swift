@@ -25,7 +25,7 @@ struct KeyPool {
 
     private init(prefixes: @escaping (KeyKind) -> [String]) { self.prefixes = prefixes }
 
-    static func strings(usesDatabase: Bool) -> KeyPool { KeyPool { _ in usesDatabase ? ["", "", databaseMark] : [""] } }
+    static var strings: KeyPool { KeyPool { _ in ["", "", databaseMark] } }
     static var collections: KeyPool { KeyPool(prefixes: CollectionKey.prefixes) }
 
     /// A key says where it lives, so a history needs no word for that.

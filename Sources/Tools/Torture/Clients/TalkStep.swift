@@ -14,8 +14,7 @@ enum TalkStep: Equatable {
         let reason = String(line.dropFirst())
         switch line.prefix(while: { $0 != " " }) {
         case "-UNAVAILABLE" where mayHaveWritten && !line.hasSuffix("nothing was done"): self = .end(.unknown(reason))
-        // Only nodes of earlier releases say CLUSTERDOWN.
-        case "-UNAVAILABLE", "-TRYAGAIN", "-CLUSTERDOWN": self = .end(.refused(reason))
+        case "-UNAVAILABLE", "-TRYAGAIN": self = .end(.refused(reason))
         default: self = .wrong(line)
         }
     }

@@ -27,15 +27,13 @@ final class Workload {
     var nodes: () -> [TortureNode] = { [] }
     /// Ends the run.
     var fail: (String) -> Void = { _ in }
-    private let isPlain: Bool
     private(set) var counters = WorkloadCounters()
 
-    init(_ loop: Loop, record: HistoryWriter, seed: UInt64, kinds: [KeyKind], isPlain: Bool) {
-        self.isPlain = isPlain
+    init(_ loop: Loop, record: HistoryWriter, seed: UInt64, kinds: [KeyKind]) {
         self.loop = loop
         self.record = record
         self.seed = seed
-        maker = OperationMaker(seed: seed, kinds: kinds, pool: .strings(usesDatabase: !isPlain))
+        maker = OperationMaker(seed: seed, kinds: kinds, pool: .strings)
         // Elements of 48 bytes make lists and streams of several pages.
         collectionMaker = OperationMaker(
             seed: seed &+ 1, kinds: kinds.filter { $0 != .contested }, pool: .collections, elementBytes: 48)
@@ -46,14 +44,14 @@ final class Workload {
     /// Sets up, on a ring at rest, what the clients rely on.
     /// - Returns: whether that is done; to be called until it is.
     func prepare() -> Bool {
-        if !isPlain, relocator == nil { relocator = Relocator(loop, self, seed: seed) }
+        if relocator == nil { relocator = Relocator(loop, self, seed: seed) }
         return relocator?.isPrepared ?? true
     }
 
     func start(clients: Int) {
         mode = .writing
         sessions = (1...clients).map { Session($0, self, loop) }
-        if !isPlain { tellers = (10..<13).map { Teller(loop, self, seed: seed &+ $0) } }
+        tellers = (10..<13).map { Teller(loop, self, seed: seed &+ $0) }
         goOn()
     }
 
@@ -90,7 +88,7 @@ final class Workload {
 
     func node() -> TortureNode? { maker.pick(nodes()) }
 
-    func role(of client: Int) -> ClientRole { ClientRole(client: client, isPlain: isPlain) }
+    func role(of client: Int) -> ClientRole { ClientRole(client: client) }
 
     func noteRedisResult(client: Int) {
         if role(of: client) == .scripts { counters.scripts += 1 } else { counters.onCollections += 1 }

@@ -20,7 +20,7 @@ final class TortureNode {
     let place: NetworkPlace
     let folder: String
     /// What its next life runs.
-    var program: String
+    let program: String
     private let flags: [String]
     private(set) var child: ChildProcess?
     private var lives = 0

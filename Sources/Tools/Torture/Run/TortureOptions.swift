@@ -13,12 +13,8 @@ struct TortureOptions {
     var history: String?
     /// Where `torc-node` is; nil: by `TORC_BIN`, else beside this program.
     var bin: String?
-    /// Where the `torc-node` of an earlier release is, for a mixed ring.
-    var previous: String?
     var evictAfter = Duration.seconds(10)
     /// The longest time that a node is stopped.
     var pause = Duration.seconds(8)
-    /// No scripts or collections, and only database 0.
-    var isPlain = false
     var keeps = false
 }

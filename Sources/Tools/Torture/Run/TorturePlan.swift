@@ -4,25 +4,20 @@ struct TorturePlan {
     let time: Duration
     let nodes: Int
     let clients: Int
-    let isPlain: Bool
     let faults: [FaultKind]
     let kinds: [KeyKind]
     let folder: String
     let history: String
     let program: String
-    /// The node of an earlier release, which every second node begins with.
-    let previousProgram: String?
     let nodeFlags: [String]
     let pauseMax: Duration
 
     init(_ options: TortureOptions, seed: UInt64, program: String) {
         self.seed = seed
         self.program = program
-        previousProgram = options.previous.map { Files.absolute($0) + "/torc-node" }
         time = options.time
         nodes = options.nodes
         clients = options.clients
-        isPlain = options.isPlain
         faults = options.faults
         kinds = KeyKind.allCases
         pauseMax = options.pause

@@ -3,7 +3,6 @@ struct TortureReport {
     let counters: WorkloadCounters
     let faults: [FaultKind: Int]
     let refusals: Int
-    let upgrades: Int
 
     var lines: [String] {
         let kinds = FaultKind.allCases.compactMap { kind in faults[kind].map { "\(kind.rawValue) \($0)" } }
@@ -16,7 +15,6 @@ struct TortureReport {
             "relocations: \(counters.swaps) swaps, \(counters.moves) moves",
             "transactions: \(counters.transfers) transfers, \(counters.audits) audits",
             "faults: \(kinds.isEmpty ? "none" : kinds.joined(separator: ", "))"
-                + (upgrades == 0 ? "" : "; \(upgrades) nodes were upgraded")
                 + (refusals == 0 ? "" : "; \(refusals) starts or leaves were refused by the ring"),
             "longest wait of a client of an undisturbed node: \(counters.longestWait) ms",
         ]

@@ -14,8 +14,6 @@ final class TortureRing {
     var fail: (String) -> Void = { _ in }
     /// Ends of nodes that nobody had asked for, but which a node may decide: a refusal by the ring.
     private(set) var refusals = 0
-    /// Nodes that went from the earlier release to today's program.
-    private(set) var upgrades: Int = 0
 
     init(_ loop: Loop, network: any RingNetwork, plan: TorturePlan) {
         self.loop = loop
@@ -33,9 +31,9 @@ final class TortureRing {
     func add() -> TortureNode? {
         guard let place = network.makePlace() else { return nil }
         made += 1
-        let program: String = (made % 2 == 1 ? plan.previousProgram : nil) ?? plan.program
         let node = TortureNode(
-            id: "server\(made)", place: place, folder: "\(plan.folder)/server\(made)", program: program, flags: plan.nodeFlags)
+            id: "server\(made)", place: place, folder: "\(plan.folder)/server\(made)", program: plan.program,
+            flags: plan.nodeFlags)
         nodes.append(node)
         start(node)
         return node
@@ -73,19 +71,10 @@ final class TortureRing {
             touch(node)
             note("\(node.id) goes on")
         case .down:
-            upgrade(node)
             note("\(node.id) starts")
             start(node)
         case .starting, .running, .stopping, .leaving, .gone: break
         }
-    }
-
-    /// A node of the earlier release comes back with today's program, unless it is the last one: the ring stays mixed.
-    private func upgrade(_ node: TortureNode) {
-        guard node.program != plan.program, members.count(where: { $0.program != plan.program }) > 1 else { return }
-        node.program = plan.program
-        upgrades += 1
-        note("\(node.id) is upgraded")
     }
 
     private func onEnd(_ node: TortureNode, code: Int32) {

@@ -37,7 +37,7 @@ final class TortureRun {
         ring = TortureRing(loop, network: network, plan: plan)
         let kinds = plan.faults.filter { $0 != .partition || network.cannotCut == nil }
         tormentor = Tormentor(ring, FaultMaker(seed: plan.seed, kinds: kinds, size: plan.nodes), plan)
-        workload = Workload(loop, record: record, seed: plan.seed, kinds: plan.kinds, isPlain: plan.isPlain)
+        workload = Workload(loop, record: record, seed: plan.seed, kinds: plan.kinds)
         rest = RestWatch(loop)
         progress = Progress()
     }
@@ -144,6 +144,6 @@ final class TortureRun {
     // MARK: What was done
 
     var report: TortureReport {
-        TortureReport(counters: workload.counters, faults: tormentor.counts, refusals: ring.refusals, upgrades: ring.upgrades)
+        TortureReport(counters: workload.counters, faults: tormentor.counts, refusals: ring.refusals)
     }
 }

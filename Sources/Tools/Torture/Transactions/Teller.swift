@@ -8,7 +8,7 @@ import TorcUV
 final class Teller {
     private enum Task {
         case transfer, audit
-        /// With a plain MGET, once all transfers have ended. A ring of mixed releases can do that too.
+        /// With a plain MGET, once all transfers have ended.
         case finalAudit
     }
 
