@@ -67,7 +67,7 @@ def start_redis():
 
 def install(machines):
     for machine in machines:
-        shutil.copy(machine.path('/root/first.deb'), machine.path('/root/torc_0.3.0-1_amd64.deb'))
+        shutil.copy(machine.path('/root/first.deb'), machine.path('/root/torc_0.4.0-1_amd64.deb'))
         machine(documented('apt install') + ' --yes')
         assert machine('systemctl is-active torc || true').strip() == 'inactive'
     first = machines[0]
