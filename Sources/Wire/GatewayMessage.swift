@@ -9,8 +9,6 @@ package enum GatewayMessage: Equatable, Sendable {
     case arrived([NodeID])
     /// The sender's link to this gateway has closed.
     case departed(NodeID)
-    /// From one gateway to another. A node of the ring forwards it unchanged and keeps no state.
-    case segment(TunnelSegment)
 }
 
 /// The numbers are on the wire: do not change them.
@@ -26,9 +24,6 @@ extension GatewayMessage: WireFormat {
         case .departed(let gateway):
             writer.write(UInt8(3))
             writer.write(gateway)
-        case .segment(let segment):
-            writer.write(UInt8(4))
-            writer.write(segment)
         }
     }
 
@@ -37,7 +32,6 @@ extension GatewayMessage: WireFormat {
         case 1: self = .records(try reader.readArray(elementBytesMin: RingRecord.wireBytesMin))
         case 2: self = .arrived(try reader.readArray(elementBytesMin: 1))
         case 3: self = .departed(try reader.read())
-        case 4: self = .segment(try reader.read())
         default: throw .invalid("kind of gateway message")
         }
     }

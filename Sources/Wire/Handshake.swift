@@ -3,15 +3,15 @@ import TorcModel
 
 /// The first thing on a connection between two nodes, from the one that dialled.
 ///
-/// On the wire: `magic`, the length of the rest (32 bits), then the fields. The version comes first, so
-/// that a node can refuse a later one in words.
+/// On the wire: `magic`, the length of the rest (32 bits), then the fields. The version of the protocol comes first in every
+/// release, so that a node can refuse another one by name (`OtherProtocol`).
 package struct Hello: Equatable, Sendable {
     /// No JSON, RESP or HTTP connection begins with it, and it is no UTF-8.
     package static let magic: UInt8 = 0xF5
+    /// Rises with every release that changes a message or a packet, or what one means.
     package static let protocolVersion: UInt16 = 8
     package static let bytesMax = 4 * 1024
 
-    package let version: UInt16
     package let isGateway: Bool
     /// Nil: the sender has no ring yet and wants to join this one.
     package let ring: RingID?
@@ -20,11 +20,11 @@ package struct Hello: Equatable, Sendable {
     package let record: RingRecord
     /// Nil: whoever answers.
     package let dialled: NodeID?
-    /// Which start of the node it is. Stands last: older programs say nothing there, and ignore what is there.
-    package let start: NodeStart?
-    /// The number of the ring's settings that it knows, behind `start`; 0: none, its `replicas` are those of its flag.
+    /// Which start of the node it is.
+    package let start: NodeStart
+    /// The number of the ring's settings that it knows; 0: none, its `replicas` are those of its flag.
     package let settings: UInt64
-    /// The layout that the sender would found a ring with. It stands behind `settings`, and only if it is not `sharded`.
+    /// The layout that the sender would found a ring with.
     package let layout: DatabaseLayout
 
     package let purpose: Purpose
@@ -40,11 +40,10 @@ package struct Hello: Equatable, Sendable {
     }
 
     package init(
-        version: UInt16 = Hello.protocolVersion, isGateway: Bool = false, ring: RingID?, replicas: UInt8,
-        record: RingRecord, dialled: NodeID?, start: NodeStart? = nil, settings: UInt64 = 0, purpose: Purpose = .link,
+        isGateway: Bool = false, ring: RingID?, replicas: UInt8,
+        record: RingRecord, dialled: NodeID?, start: NodeStart, settings: UInt64 = 0, purpose: Purpose = .link,
         layout: DatabaseLayout = .sharded
     ) {
-        self.version = version
         self.isGateway = isGateway
         self.ring = ring
         self.replicas = replicas
@@ -61,24 +60,23 @@ extension Hello {
     /// The same, only to see who answers.
     package var looking: Hello {
         Hello(
-            version: version, isGateway: isGateway, ring: ring, replicas: replicas, record: record, dialled: dialled,
+            isGateway: isGateway, ring: ring, replicas: replicas, record: record, dialled: dialled,
             start: start, settings: settings, purpose: .look, layout: layout)
     }
 }
 
 extension Hello: WireFormat {
     package func write(to writer: inout ByteWriter) {
-        writer.write(version)
+        writer.write(Hello.protocolVersion)
         writer.write(isGateway)
         writer.write(purpose.rawValue)
         writer.write(ring?.rawValue ?? 0)
         writer.write(replicas)
         writer.write(record)
         writer.write(dialled)
-        guard let start else { return }
         writer.write(start)
         writer.write(settings)
-        if layout != .sharded { writer.write(layout.code) }
+        writer.write(layout.code)
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let version = try reader.readUInt16()
@@ -91,9 +89,9 @@ extension Hello: WireFormat {
         let replicas = try reader.readUInt8()
         let record: RingRecord = try reader.read()
         let dialled: NodeID? = try reader.readOptional()
-        let start: NodeStart? = reader.isAtEnd ? nil : try reader.read()
-        let settings: UInt64 = reader.isAtEnd ? 0 : try reader.readUInt64()
-        let layout: UInt8 = reader.isAtEnd ? 0 : try reader.readUInt8()
+        let start: NodeStart = try reader.read()
+        let settings: UInt64 = try reader.readUInt64()
+        let layout: UInt8 = try reader.readUInt8()
         self.init(
             isGateway: isGateway, ring: ring == 0 ? nil : RingID(rawValue: ring),
             replicas: replicas, record: record, dialled: dialled,
@@ -106,7 +104,8 @@ package enum Welcome: Equatable, Sendable {
     /// The connection carries frames from now on.
     case accepted(ring: RingID, replicas: UInt8, record: RingRecord)
     /// In words, for the operator of the other node; `isFinal`: trying again will not help.
-    /// - Parameter respondent: who refuses; stands last.
+    /// Nodes of other protocols read it too: do not change its encoding.
+    /// - Parameter respondent: who refuses. It stands last, and only if there is one.
     case refused(reason: String, isFinal: Bool, respondent: Respondent? = nil)
 }
 
@@ -117,7 +116,6 @@ extension Welcome: WireFormat {
         switch self {
         case .accepted(let ring, let replicas, let record):
             writer.write(UInt8(1))
-            writer.write(Hello.protocolVersion)
             writer.write(ring.rawValue)
             writer.write(replicas)
             writer.write(record)
@@ -131,7 +129,6 @@ extension Welcome: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         switch try reader.readUInt8() {
         case 1:
-            _ = try reader.readUInt16()
             let ring = RingID(rawValue: try reader.readUInt64())
             let replicas = try reader.readUInt8()
             let record: RingRecord = try reader.read()

@@ -11,7 +11,8 @@ import TorcModel
 package struct Packet: Equatable, Sendable {
     /// "TSWM", little endian.
     private static let magic: UInt32 = 0x4D57_5354
-    private static let version: UInt8 = 1
+    /// Nodes of two protocols do not gossip either, so each side takes the other for partitioned.
+    private static let version: UInt8 = UInt8(Hello.protocolVersion)
     private static let prefixBytes = 4 + 1 + 8
     private static let rumorCountBytes = 4
     private static let checksumBytes = 4

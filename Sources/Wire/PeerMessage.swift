@@ -89,7 +89,7 @@ package enum PeerMessage: Equatable, Sendable {
     case responses(ResponseRun)
     indirect case provisional(ProvisionalResponses)
 
-    /// A link through a third node.
+    /// A link or a tunnel through a third node.
     indirect case relay(RelayMessage)
 
     // Whose disk is what it says
@@ -153,7 +153,6 @@ extension PeerMessage: WireFormat {
         case relay = 110
         case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164, feed = 165
         case farewell = 45, farewellHeard = 46, disk = 47
-        // Only links to 0.1.0 carried 51 and 52: do not reuse them.
         case statusRequest = 50, statusReport = 53
         case addressReport = 55, secret = 56
         case repairQuery = 60, repairReport = 61, repair = 62

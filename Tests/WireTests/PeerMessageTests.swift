@@ -83,9 +83,6 @@ final class PeerMessageTests: XCTestCase {
             .acknowledge([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),
             .settled([ShardPosition(shard: slot.shard, epoch: 3, position: version)]),
             .gateway(.records([])), .gateway(.arrived([member.node])), .gateway(.departed(member.node)),
-            .gateway(
-                .segment(TunnelSegment(from: member.node, to: member.node, generation: 1, acknowledged: 2, offset: 3, bytes: [4]))
-            ),
             .confirmRequest(round: 4), .leaseRequest(round: 6), .confirmation(round: 5), .poll(suspect: member),
             .pollAnswer(suspect: member, heard: true), .awaited([slot.shard]),
             .prepare(Prepare(shard: slot.shard, epoch: 3, ballot: ballot)),

@@ -43,14 +43,16 @@ final class GatewayHub {
         for gateway in exchange(&announced, with: []) where !local.has(.publishBeforeGatewaysLink) { channels.expect(gateway) }
     }
 
-    func onMessage(_ message: GatewayMessage, from node: NodeID) {
-        switch message {
-        case .arrived(let gateways) where !local.isInRing: announced = gateways
-        case .segment(let segment) where segment.source == node && local.linkedGateways.contains(segment.destination):
-            guard router.unsentBytes(to: segment.destination) < Self.segmentBacklogMax else { return }
-            local.send(.gateway(message), to: segment.destination)
-        case .records, .arrived, .departed, .segment: break
-        }
+    func onMessage(_ message: GatewayMessage) {
+        if case .arrived(let gateways) = message, !local.isInRing { announced = gateways }
+    }
+
+    /// Passes on a segment of a tunnel.
+    func forward(_ message: RelayMessage, from gateway: NodeID) {
+        guard message.source == gateway, local.linkedGateways.contains(message.destination),
+            router.unsentBytes(to: message.destination) < Self.segmentBacklogMax
+        else { return }
+        local.send(.relay(message), to: message.destination)
     }
 }
 
@@ -59,7 +61,7 @@ extension PeerMessage {
     var isAllowedFromGateway: Bool {
         switch self {
         case .keepAlive, .request, .requests, .waiter, .awaited, .configurationDigest, .channels, .users, .settings, .question,
-            .answer, .statusRequest, .clockQuestion, .gateway(.segment):
+            .answer, .statusRequest, .clockQuestion, .relay:
             true
         default: false
         }

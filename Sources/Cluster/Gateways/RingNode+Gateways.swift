@@ -29,14 +29,18 @@ extension RingNode {
     }
 
     func onGatewayMessage(_ message: GatewayMessage, from node: NodeID) {
-        guard let tunnels = gateway?.tunnels else { return hub.onMessage(message, from: node) }
+        guard let tunnels = gateway?.tunnels else { return hub.onMessage(message) }
         switch message {
         case .records(let records): learn(records)
         case .arrived(let gateways):
             for other in gateways where tunnels.addRoute(to: other, through: node) && !isInRing { channels.expect(other) }
         case .departed(let other): tunnels.removeRoute(to: other, through: node)
-        case .segment(let segment): tunnels.onSegment(segment, through: node)
         }
+    }
+
+    func onTunnelMessage(_ message: RelayMessage, from node: NodeID) {
+        guard message.isOfTunnel else { return }
+        if let tunnels = gateway?.tunnels { tunnels.onMessage(message, through: node) } else { hub.forward(message, from: node) }
     }
 
     /// Every table that still mentions a node that is neither in the ring nor linked. For tests of `GatewayHub`'s invariants.
@@ -107,7 +111,7 @@ extension RingNode {
     /// There is nothing to hand over.
     func stopGateway() {
         host.note(.info("stops"))
-        router.flush(at: self)
+        router.flush(now: now)
         end(code: 0)
     }
 }

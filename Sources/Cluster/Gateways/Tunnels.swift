@@ -15,7 +15,7 @@ final class Tunnels {
 
     init(_ local: any LinkEndpoint, router: LinkRouter) { (self.local, self.router) = (local, router) }
 
-    private func stream(to gateway: NodeID) -> RelayedStream? { router.stream(to: gateway, in: .segments) }
+    private func stream(to gateway: NodeID) -> RelayedStream? { router.stream(to: gateway, as: .tunnel) }
 
     func silence(of gateway: NodeID) -> Duration? { stream(to: gateway)?.silence(now: local.now) }
 
@@ -37,20 +37,22 @@ final class Tunnels {
     }
 
     func onLinkClosed(with node: NodeID) {
-        router.forEachStream(in: .segments) { removeRoute(to: $0.peer, through: node) }
+        router.forEachStream(as: .tunnel) { removeRoute(to: $0.peer, through: node) }
     }
 
-    func onSegment(_ segment: TunnelSegment, through node: NodeID) {
-        guard segment.destination == local.me, let tunnel = stream(to: segment.source) else { return }
-        lastGeneration = max(lastGeneration, segment.generation)
+    func onMessage(_ envelope: RelayMessage, through node: NodeID) {
+        guard case .tunnel(let segment) = envelope.body, envelope.destination == local.me,
+            let tunnel = stream(to: envelope.source)
+        else { return }
+        lastGeneration = max(lastGeneration, envelope.link)
         router.markDue(tunnel)
-        switch tunnel.onSegment(segment, through: node, now: local.now) {
+        switch tunnel.onSegment(segment, of: envelope.link, through: node, now: local.now) {
         case .messages(let messages):
             for message in messages where message.isAllowedInTunnel { local.receive(message, from: tunnel.peer) }
         case .restarted:
             router.close(tunnel, at: local)
-            open(to: tunnel.peer, generation: segment.generation, routes: tunnel.routes)
-            onSegment(segment, through: node)
+            open(to: tunnel.peer, generation: envelope.link, routes: tunnel.routes)
+            onMessage(envelope, through: node)
         case .broken:
             router.close(tunnel, at: local)
             open(to: tunnel.peer, generation: nil, routes: tunnel.routes)
@@ -59,7 +61,7 @@ final class Tunnels {
 
     func onTick(isQuiet: (NodeID) -> Bool) {
         guard !local.has(.neverResendInTunnels) else { return }
-        router.forEachStream(in: .segments) { if $0.replaceSilentRoute(now: local.now, isQuiet: isQuiet) { router.markDue($0) } }
+        router.forEachStream(as: .tunnel) { if $0.replaceSilentRoute(now: local.now, isQuiet: isQuiet) { router.markDue($0) } }
     }
 
     /// - Parameter generation: nil for a new one.
@@ -68,7 +70,7 @@ final class Tunnels {
         if generation == nil { lastGeneration &+= 1 }
         let generation: UInt64 = generation ?? lastGeneration
         router.open(
-            RelayedStream(from: local.me, to: peer, in: .segments, generation: generation, routes: routes, now: local.now))
+            RelayedStream(from: local.me, to: peer, as: .tunnel, generation: generation, routes: routes, now: local.now))
         local.openLink(throughTunnelTo: peer)
     }
 }

@@ -30,9 +30,9 @@ package struct NodeSettings: Sendable {
     package var place = "memory"
     /// The slots that the ring has: fewer than all (nil) only where a test wants a small ring.
     package var slots: [Slot]?
-    /// False only in the simulator: the node then neither relays nor notices that it is cut off, like earlier releases.
+    /// False only in the simulator: the node then neither relays nor notices that it is cut off.
     package var watchesReach: Bool = true
-    /// False only in the simulator: the node then finds no node degraded, like earlier releases.
+    /// False only in the simulator: the node then finds no node degraded.
     package var watchesHealth: Bool = true
     package var replication = ReplicatorSettings()
     package var serving: ServingSettings = ServingSettings()

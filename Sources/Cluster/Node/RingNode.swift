@@ -90,6 +90,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     var hasExchanged = false
     /// What was noted last of who will not have this node.
     var lastRefusal: String?
+    var protocolRefusals: ProtocolRefusals = ProtocolRefusals()
     /// The ring whose records are awaited, while there is a link. (A new link may take the place of the only one.)
     var joiningRing: RingID?
     var nextReadinessCheck = Instant.zero
@@ -318,7 +319,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         } while replicator.isAnyReconfigured
         service.keyEvents.changes?.send()
         keepRing()
-        if router.isAnyDue { router.flush(at: self) }
+        if router.isAnyDue { router.flush(now: now) }
         if ticks.isIdle { endIdleTurn() }
         if let failure = replicator.failure ?? store.failure { end(failing: failure.message) }
     }

@@ -7,12 +7,11 @@ import TorcWire
 /// Invariant: within a generation, an end delivers the other end's messages in order, once and without gaps, whichever nodes
 /// lose, delay or repeat parts of them.
 final class RelayedStream {
-    /// The wire format, which also decides what a loss does to the stream.
-    enum Envelope {
-        /// `RelayMessage`, for `Relays`. Pieces are numbered and never acknowledged, so the first gap breaks the stream.
-        case pieces
-        /// `TunnelSegment`, for `Tunnels`. The sender keeps unacknowledged bytes, and resends them on the next route.
-        case segments
+    enum Kind {
+        /// Of `Relays`. It has one route, and ends at the first gap.
+        case link
+        /// Of `Tunnels`. It resends what is unacknowledged on the next route.
+        case tunnel
     }
 
     enum Arrival: Equatable {
@@ -20,7 +19,7 @@ final class RelayedStream {
         case messages([PeerMessage])
         /// The other end has started a new generation, and this end must do the same.
         case restarted
-        /// A piece was lost, or the stream does not decode.
+        /// The stream does not decode.
         case broken
     }
 
@@ -31,23 +30,22 @@ final class RelayedStream {
     private static let lengthBytes: Int = 4
 
     let peer: NodeID
-    let envelope: Envelope
+    let kind: Kind
     /// Tells this stream from earlier ones between the same nodes.
     private(set) var generation: UInt64
     /// The nodes that have a link to both ends. The first one is in use.
     private(set) var routes: [NodeID]
     /// Whether it is on the router's list for the end of the turn.
     var isDue: Bool = false
-    /// Ticks since a piece was sent.
+    /// Ticks since a message was queued.
     var idleTicks: Int = 0
-    /// When the last piece arrived.
+    /// When the last segment arrived.
     private(set) var lastHeard: Instant
 
     private let me: NodeID
     /// The outgoing stream from `outputStart` on: for each message a length of 32 bits, then the message.
     private var output: [UInt8] = []
     private var outputStart: UInt64 = 0
-    /// `sent` and `received` count pieces or bytes, depending on the envelope.
     private var sent: UInt64 = 0
     private var acknowledged: UInt64 = 0
     /// Since when an acknowledgement is awaited, and since when on the present route; nil if none is.
@@ -60,8 +58,8 @@ final class RelayedStream {
     /// The node through which data has come that is not acknowledged yet.
     private var acknowledgementRoute: NodeID?
 
-    init(from me: NodeID, to peer: NodeID, in envelope: Envelope, generation: UInt64, routes: [NodeID], now: Instant) {
-        self.envelope = envelope
+    init(from me: NodeID, to peer: NodeID, as kind: Kind, generation: UInt64, routes: [NodeID], now: Instant) {
+        self.kind = kind
         self.me = me
         self.peer = peer
         self.generation = generation
@@ -107,69 +105,50 @@ final class RelayedStream {
         waiting?.onRouteSince = now
     }
 
-    // MARK: Pieces
-
-    /// What to send to the relay so that the peer receives `message`.
-    func pieces(of message: PeerMessage) -> [RelayMessage] {
-        var writer: ByteWriter = ByteWriter()
-        writer.write(message)
-        let bytes: [UInt8] = writer.bytes
-        idleTicks = 0
-        return stride(from: 0, to: bytes.count, by: RelayMessage.pieceBytesMax).map { start in
-            let end: Int = min(start + RelayMessage.pieceBytesMax, bytes.count)
-            let body: RelayMessage.Body = .data(sequence: sent, isLast: end == bytes.count, Array(bytes[start..<end]))
-            sent += 1
-            return RelayMessage(from: me, to: peer, link: generation, body)
-        }
-    }
-
-    /// - Parameter sequence: nil skips the check for gaps, which only a mutant does.
-    func onPiece(_ bytes: [UInt8], sequence: UInt64?, isLast: Bool, now: Instant) -> Arrival {
-        guard sequence ?? received == received, input.count + bytes.count <= Limits.frameBytesMax else { return .broken }
-        received += 1
-        lastHeard = now
-        input += bytes
-        guard isLast else { return .messages([]) }
-        defer { input = [] }
-        return decode(input.indices).map { .messages([$0]) } ?? .broken
-    }
-
     // MARK: Segments
 
     func enqueue(_ message: PeerMessage) {
         var writer: ByteWriter = ByteWriter()
         writer.writeFramed(message)
         output += writer.bytes
+        idleTicks = 0
     }
 
     /// Hands out what the window allows, and the acknowledgement that is owed, each with the node to send it through.
-    func flush(now: Instant, _ transmit: (TunnelSegment, NodeID) -> Void) {
+    func flush(now: Instant, _ transmit: (RelayMessage, NodeID) -> Void) {
         guard let route = routes.first else { return }
-        let limit: UInt64 = min(end, acknowledged + (isProbing ? UInt64(TunnelSegment.bytesMax) : Self.window))
+        let limit: UInt64 = min(end, acknowledged + (isProbing ? UInt64(RelayMessage.Segment.bytesMax) : Self.window))
         while sent < limit {
-            let (start, count): (Int, Int) = (Int(sent - outputStart), min(Int(limit - sent), TunnelSegment.bytesMax))
-            transmit(segment(Array(output[start..<start + count])), route)
+            let (start, count): (Int, Int) = (Int(sent - outputStart), min(Int(limit - sent), RelayMessage.Segment.bytesMax))
+            transmit(message(Array(output[start..<start + count])), route)
             sent += UInt64(count)
             if waiting == nil { waiting = (now, now) }
             if acknowledgementRoute == route { acknowledgementRoute = nil }
         }
         // Back the way the data came: that route is known to work.
-        if let node = acknowledgementRoute.take() { transmit(segment([]), node) }
+        if let node = acknowledgementRoute.take() { transmit(message([]), node) }
     }
 
-    private func segment(_ bytes: [UInt8]) -> TunnelSegment {
-        TunnelSegment(from: me, to: peer, generation: generation, acknowledged: received, offset: sent, bytes: bytes)
+    private func message(_ bytes: [UInt8]) -> RelayMessage {
+        let segment: RelayMessage.Segment = RelayMessage.Segment(acknowledged: received, offset: sent, bytes: bytes)
+        return RelayMessage(from: me, to: peer, link: generation, kind == .link ? .data(segment) : .tunnel(segment))
     }
 
-    func onSegment(_ segment: TunnelSegment, through node: NodeID, now: Instant) -> Arrival {
-        if segment.generation > generation {
+    func isBehindGap(_ segment: RelayMessage.Segment) -> Bool { segment.offset > received }
+
+    /// Only a mutant does that.
+    func skipGap(before segment: RelayMessage.Segment) { received = segment.offset }
+
+    func onSegment(_ segment: RelayMessage.Segment, of theirs: UInt64, through node: NodeID, now: Instant) -> Arrival {
+        lastHeard = now
+        if theirs > generation {
             // Both ends choose a generation when they open. An end that has heard nothing yet just takes the higher one.
             guard received == 0, acknowledged == 0 else { return .restarted }
-            generation = segment.generation
+            generation = theirs
             rewind(now: now)
         }
         if !segment.bytes.isEmpty { acknowledgementRoute = node }
-        guard segment.generation == generation else { return .messages([]) }
+        guard theirs == generation else { return .messages([]) }
         guard segment.acknowledged <= end else { return .broken }
         onAcknowledgement(segment.acknowledged, now: now)
         guard segment.offset <= received, received - segment.offset < UInt64(segment.bytes.count) else { return .messages([]) }

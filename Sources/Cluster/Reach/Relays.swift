@@ -24,6 +24,8 @@ final class Relays {
     private static let relayedSilenceMax: Duration = .seconds(5)
     /// A relay ends relayed links before their data costs it its own link to the receiver.
     private static let forwardingBacklogMax: Int = Limits.peerOutputBytesMax / 4 * 3
+    /// As a direct link does, a relayed one ends when the peer falls too far behind.
+    private static let backlogMax: Int = Limits.peerOutputBytesMax + Limits.peerBurstBytesMax
 
     /// Direct links to relayed peers that have completed their handshake, but on which nothing has been heard yet.
     private var standbys: NodeTable<(record: RingRecord, isGateway: Bool)> = NodeTable()
@@ -39,7 +41,7 @@ final class Relays {
 
     var knownPeers: [NodeID] { offers.accepted.sortedNodes + standbys.sortedNodes }
 
-    private func stream(to node: NodeID) -> RelayedStream? { router.stream(to: node, in: .pieces) }
+    private func stream(to node: NodeID) -> RelayedStream? { router.stream(to: node, as: .link) }
 
     /// Nil if the link is direct, or there is none.
     func link(to node: NodeID) -> (id: UInt64, relay: NodeID)? { stream(to: node).map { ($0.generation, $0.routes[0]) } }
@@ -69,9 +71,9 @@ final class Relays {
 
     func onTick() {
         offers.removeExpired(now: local.now)
-        router.forEachStream(in: .pieces) { link in
+        router.forEachStream(as: .link) { link in
             link.idleTicks += 1
-            if local.now.since(link.lastHeard) > Self.relayedSilenceMax {
+            if local.now.since(link.lastHeard) > Self.relayedSilenceMax || link.unacknowledgedBytes > Self.backlogMax {
                 end(link)
             } else if link.idleTicks >= Self.keepAliveTicks {
                 local.send(.keepAlive, to: link.peer)
@@ -122,12 +124,13 @@ final class Relays {
                 local.objection(to: ring, of: record) == nil
             else { return }
             openRelayedLink(message.link, to: record, isGateway: false, through: neighbour)
-        case .data(let sequence, let isLast, let bytes):
-            if sequence == 0 { openAcceptedLink(message, through: neighbour) }
+        case .data(let segment):
+            if segment.offset == 0 { openAcceptedLink(message, through: neighbour) }
             guard let link = link(of: message, through: neighbour) else {
                 return host.send(.relay(message.reply(.close)), to: neighbour)
             }
-            onPiece(bytes, sequence: sequence, isLast: isLast, on: link)
+            onSegment(segment, on: link)
+        case .tunnel: break
         case .close:
             if let link = link(of: message, through: neighbour), !local.has(.relayPastGaps) { end(link) }
         }
@@ -170,13 +173,17 @@ final class Relays {
         stream(to: message.source).flatMap { $0.generation == message.link && $0.routes[0] == relay ? $0 : nil }
     }
 
-    private func onPiece(_ bytes: [UInt8], sequence: UInt64, isLast: Bool, on link: RelayedStream) {
+    private func onSegment(_ segment: RelayMessage.Segment, on link: RelayedStream) {
         guard local.now.since(link.lastHeard) <= Self.relayedSilenceMax else { return end(link) }
-        switch link.onPiece(bytes, sequence: local.has(.relayPastGaps) ? nil : sequence, isLast: isLast, now: local.now) {
-        case .messages where !isLast: local.onPartOfMessage(of: link.partialBytes, from: link.peer)
-        case .messages(let messages): for message in messages { local.receive(message, from: link.peer) }
-        case .broken, .restarted: end(link)
+        if link.isBehindGap(segment) {
+            guard local.has(.relayPastGaps) else { return end(link) }
+            link.skipGap(before: segment)
         }
+        guard case .messages(let messages) = link.onSegment(segment, of: link.generation, through: link.routes[0], now: local.now)
+        else { return end(link) }
+        router.markDue(link)
+        for message in messages where stream(to: link.peer) === link { local.receive(message, from: link.peer) }
+        if link.partialBytes > 0, stream(to: link.peer) === link { local.onPartOfMessage(of: link.partialBytes, from: link.peer) }
     }
 
     // MARK: Opening and closing
@@ -187,7 +194,7 @@ final class Relays {
         host.dropLink(to: node)
         if local.isLinked(node) { local.closeLink(with: node) }
         standbys[node] = nil
-        router.open(RelayedStream(from: local.me, to: node, in: .pieces, generation: id, routes: [relay], now: local.now))
+        router.open(RelayedStream(from: local.me, to: node, as: .link, generation: id, routes: [relay], now: local.now))
         local.note(.warning("the link to \(node) is broken; its traffic goes through \(relay)"))
         router.send(.keepAlive, to: node)
         local.openLink(with: record, isGateway: isGateway)
@@ -205,6 +212,6 @@ final class Relays {
 
     func onLinkClosed(with relay: NodeID) {
         guard !local.has(.relayPastGaps) else { return }
-        router.forEachStream(in: .pieces) { if $0.routes[0] == relay { end($0) } }
+        router.forEachStream(as: .link) { if $0.routes[0] == relay { end($0) } }
     }
 }

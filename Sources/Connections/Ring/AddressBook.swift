@@ -2,8 +2,7 @@ import TorcModel
 import TorcUV
 
 /// Resolves and caches the addresses of nodes. A name is resolved again after a failed connection (`forget`), and periodically
-/// while packets are sent to it, since UDP does not reveal that it has moved. IPv4 comes before IPv6, since an older node with
-/// both listens on IPv4.
+/// while packets are sent to it, since UDP does not reveal that it has moved. IPv4 comes before IPv6.
 package final class AddressBook {
     /// In nanoseconds of the loop's clock.
     private static let refreshAfter: UInt64 = 30_000_000_000

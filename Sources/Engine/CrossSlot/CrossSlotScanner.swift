@@ -127,7 +127,7 @@ package final class CrossSlotScanner {
         return view.fetched.censuses[database]
     }
 
-    /// A census may count keys that have just expired, so a listing goes first if there is one. A leader of 0.2.0 takes no census.
+    /// A census may count keys that have just expired, so a listing goes first if there is one.
     func keyCount(of database: Database) -> Int {
         let (prefix, indices): ([UInt8], Range<Int>) = (database.name(of: []), Self.indices(of: database, withPrefix: []))
         var changed: [DraftEntry] = []

@@ -5,10 +5,10 @@ import TorcBase
 extension CrossSlotStep: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
-        case .fetch(let fetch):
-            writer.write(kind: fetch.hasOptions ? 7 : 1, fetch)
-            if fetch.hasOptions { fetch.writeOptions(to: &writer) }
-        case .renew(let owner, let isLong): writer.write(kind: isLong ? 2 : 10, owner)
+        case .fetch(let fetch): writer.write(kind: 1, fetch)
+        case .renew(let owner, let isLong):
+            writer.write(kind: 2, owner)
+            writer.write(isLong)
         case .validate(let ticket): writer.write(kind: 3, ticket)
         case .release(let ticket): writer.write(kind: 4, ticket)
         case .prepare(let ticket, let home, let effects):
@@ -30,7 +30,7 @@ extension CrossSlotStep: WireFormat {
     package init(from reader: inout ByteReader) throws(DecodeError) {
         switch try reader.readUInt8() {
         case 1: self = .fetch(try reader.read())
-        case 2: self = .renew(try reader.read(), isLong: true)
+        case 2: self = try .renew(reader.read(), isLong: reader.readBool())
         case 3: self = .validate(try reader.read())
         case 4: self = .release(try reader.read())
         case 5: self = try .prepare(reader.read(), home: reader.read(), reader.read())
@@ -38,13 +38,8 @@ extension CrossSlotStep: WireFormat {
             self = try .decide(
                 reader.read(), reader.read(), others: reader.readArray(elementBytesMin: SlotLock.ID.wireBytes),
                 reply: reader.readBool() ? reader.readBytes(max: Limits.valueBytesMax) : nil)
-        case 7:
-            var fetch: SlotFetch = try reader.read()
-            try fetch.readOptions(from: &reader)
-            self = .fetch(fetch)
         case 8: self = try .markCut(reader.read(), reader.readUInt64())
         case 9: self = .bundle(try reader.read())
-        case 10: self = .renew(try reader.read(), isLong: false)
         default: throw .invalid("step of a transaction")
         }
     }
@@ -117,6 +112,11 @@ extension SlotFetch: WireFormat {
             writer.write(database.number)
             writer.write(database == .zeroInOneSlot)
         }
+        for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, span != nil] { writer.write(flag) }
+        guard let span else { return }
+        writer.write(span.epoch)
+        writer.write(UInt16(span.indices.lowerBound))
+        writer.write(UInt16(span.indices.count))
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -137,20 +137,6 @@ extension SlotFetch: WireFormat {
             walk = .census(try reader.readBool() ? DatabaseLayout.single.resolve(database) : database)
         default: throw .invalid("walk")
         }
-    }
-
-    /// True if it has any of the fields that 0.2.0 does not know. They follow the others.
-    fileprivate var hasOptions: Bool { isShared || locksSlot || runsScript || wantsUses || isInspection || span != nil }
-
-    fileprivate func writeOptions(to writer: inout ByteWriter) {
-        for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, span != nil] { writer.write(flag) }
-        guard let span else { return }
-        writer.write(span.epoch)
-        writer.write(UInt16(span.indices.lowerBound))
-        writer.write(UInt16(span.indices.count))
-    }
-
-    fileprivate mutating func readOptions(from reader: inout ByteReader) throws(DecodeError) {
         (isShared, locksSlot, runsScript) = try (reader.readBool(), reader.readBool(), reader.readBool())
         (wantsUses, isInspection) = try (reader.readBool(), reader.readBool())
         guard try reader.readBool() else { return }
@@ -184,23 +170,6 @@ extension FetchAnswer: WireFormat {
         writer.write(items)
         writer.write(walked)
         writer.write(after)
-    }
-
-    package init(from reader: inout ByteReader) throws(DecodeError) {
-        try self.init(position: reader.read(), time: reader.read())
-        (ticket, cut) = try (reader.read(), reader.readUInt64())
-        shortage = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
-        memoryRefusal = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
-        isWatchBroken = try reader.readBool()
-        items = try reader.readArray(elementBytesMin: 6)
-        walked = try reader.readArray(elementBytesMin: 6)
-        after = try reader.readOptionalKey()
-    }
-
-    /// True if it has any of the fields that 0.2.0 does not know. They follow the others.
-    var hasOptions: Bool { census != nil || items.contains { $0.use != nil } }
-
-    func writeOptions(to writer: inout ByteWriter) {
         writer.write(census != nil)
         if let census {
             writer.write(census.keys)
@@ -214,7 +183,15 @@ extension FetchAnswer: WireFormat {
         }
     }
 
-    mutating func readOptions(from reader: inout ByteReader) throws(DecodeError) {
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        try self.init(position: reader.read(), time: reader.read())
+        (ticket, cut) = try (reader.read(), reader.readUInt64())
+        shortage = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
+        memoryRefusal = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
+        isWatchBroken = try reader.readBool()
+        items = try reader.readArray(elementBytesMin: 6)
+        walked = try reader.readArray(elementBytesMin: 6)
+        after = try reader.readOptionalKey()
         if try reader.readBool() { census = try Census(keys: reader.readUInt64(), bytes: reader.readUInt64()) }
         for index in items.indices where try reader.readBool() {
             items[index].use = try KeyUse(idleMilliseconds: reader.readUInt64(), frequency: reader.readUInt8())

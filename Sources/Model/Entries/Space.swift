@@ -97,7 +97,7 @@ package enum Space: UInt8, Sendable {
     /// A name behind all of its own, and before all others that are.
     package func end(in slot: Slot) -> [UInt8] { name(of: Self.beyondKeys(of: self), in: slot) }
 
-    /// Only spaces with keys of clients need the long form. The ends of the others go to earlier releases, in pieces of backups.
+    /// Only spaces with keys of clients need the long form. The ends of the others are stored in backups.
     private static func beyondKeys(of space: Space?) -> [UInt8] {
         let hasKeys: Bool = space == .database || space == .staged || space == .timers
         return [UInt8](repeating: 0xFF, count: hasKeys ? Limits.keyBytesMax + 2 : Limits.formerKeyBytesMax + 1)

@@ -31,7 +31,6 @@ extension Operation: WireFormat {
             let items: [KeyedWrite] = try reader.readArray(elementBytesMin: 9)
             guard (1...Limits.batchWritesMax).contains(items.count) else { throw .invalid("batch") }
             self = .batch(items)
-        // Only 0.1.0 sent 4: do not reuse it.
         case 5: self = .query(try reader.read())
         case 6: self = .procedure(try reader.read())
         case 7: self = .lock(try reader.read())

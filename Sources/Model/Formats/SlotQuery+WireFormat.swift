@@ -95,9 +95,7 @@ extension SlotAnswer: WireFormat {
         case .slots(let words):
             writer.write(UInt8(20))
             writer.write(words)
-        case .fetched(let answer):
-            writer.write(kind: answer.hasOptions ? 22 : 21, answer)
-            if answer.hasOptions { answer.writeOptions(to: &writer) }
+        case .fetched(let answer): writer.write(kind: 21, answer)
         case .piece(let piece):
             writer.write(UInt8(5))
             writer.write(piece)
@@ -116,10 +114,6 @@ extension SlotAnswer: WireFormat {
             self = .keys(keys, after: after, total: try reader.readUInt64())
         case 20: self = .slots(try reader.readArray(elementBytesMin: 8))
         case 21: self = .fetched(try reader.read())
-        case 22:
-            var answer: FetchAnswer = try reader.read()
-            try answer.readOptions(from: &reader)
-            self = .fetched(answer)
         case 3: self = .count(try reader.readUInt64())
         case 4: self = .entriesAt(try reader.readEntries(), try reader.read())
         case 5: self = .piece(try reader.readOptional())

@@ -50,7 +50,6 @@ extension Write.Action: WireFormat {
         case 7:
             let offset = try reader.readUInt64()
             self = .overwrite(offset: offset, try reader.readBytes(max: Limits.valueBytesMax))
-        // Only 0.1.0 sent 8 and 9: do not reuse them.
         case 10: self = .read
         case 11: self = .set(.collection(try reader.readBytes(max: Limits.largeValueBytes - 1)))
         default: throw .invalid("action")
@@ -103,7 +102,6 @@ extension Expectation: WireFormat {
         case 2: self = .value(try reader.readBytes(max: Limits.valueBytesMax))
         case 3: self = .version(try reader.read())
         case 4: self = .present
-        // Only 0.1.0 sent 5 to 9: do not reuse them.
         default: throw .invalid("expectation")
         }
     }

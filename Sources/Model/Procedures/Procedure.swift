@@ -23,7 +23,7 @@ package struct Procedure: Equatable, Sendable {
     package var scripts: [Script?] = []
     /// What its scripts may do (`Rights.bytes`); nil: everything.
     package var rights: [UInt8]?
-    /// A line of `rights` that lets no script write. 0.2.0 takes it for a selector that allows nothing.
+    /// A line of `rights` that lets no script write.
     package static let readOnlyRight: [UInt8] = Array("readonly".utf8)
     package var isOfReadOnlyClient: Bool {
         rights?.split(separator: UInt8(ascii: "\n")).contains(Self.readOnlyRight[...]) == true

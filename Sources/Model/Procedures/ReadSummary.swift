@@ -1,4 +1,4 @@
-/// What a procedure that only reads tells its coordinator besides the replies. Leaders of earlier releases send none.
+/// What a procedure that only reads tells its coordinator besides the replies.
 package struct ReadSummary: Equatable, Sendable {
     /// The replies show the slot as it was at this version.
     package let version: Version

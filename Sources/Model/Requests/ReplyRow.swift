@@ -1,7 +1,7 @@
 import TorcBase
 
 /// One element of a node's answer to a `CommandQuestion`: a client, a log entry or some counts. The asking node makes one reply of
-/// the rows of all nodes. The command defines what the fields mean; a later release may append numbers.
+/// the rows of all nodes. The command defines what the fields mean.
 package struct ReplyRow: Equatable, Sendable {
     package let numbers: [Int64]
     package let bytes: [UInt8]

@@ -51,7 +51,7 @@ package enum AdminOperation: Equatable, Sendable {
 
     // MARK: Text
 
-    /// As clients send it. Nodes of earlier releases read it too: do not change it.
+    /// As clients send it: do not change it.
     package var command: String {
         switch self {
         case .settings(let part): part == .replicas ? "REPLICAS" : "PINS"

@@ -28,7 +28,7 @@ struct DatabaseRules: Sendable {
 
     var allowsAll: Bool { numbers == nil }
 
-    /// Empty if all are allowed, so that earlier releases and clients of Redis can read the user.
+    /// Empty if all are allowed, so that clients of Redis can read the user.
     var words: [[UInt8]] {
         guard let numbers else { return [] }
         let rule: String = numbers.isEmpty ? "resetdbs" : "db=" + numbers.map { String($0) }.joined(separator: ",")

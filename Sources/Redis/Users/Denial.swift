@@ -28,7 +28,7 @@ package struct Denial: Error, Equatable, Sendable {
     package let reason: Reason
     /// The command, key, channel or option.
     package let object: [UInt8]
-    /// Whose command is denied. Empty if a node of an earlier release has sent the script.
+    /// Whose command is denied.
     private let user: [UInt8]
 
     package init(_ reason: Reason, _ object: some Sequence<UInt8> = [UInt8](), user: [UInt8] = []) {

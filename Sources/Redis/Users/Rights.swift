@@ -28,7 +28,7 @@ package final class Rights: Sendable {
     private let user: [UInt8]
     /// A line for each selector.
     package let bytes: [UInt8]
-    /// As a procedure carries them. Earlier releases read the user's line as a selector that allows nothing.
+    /// As a procedure carries them.
     package let bytesWithUser: [UInt8]
     package let mayPublishAnywhere: Bool
     /// True on the read-only port, and in a standby. No selector allows a write there, and the refusal is a replica's.

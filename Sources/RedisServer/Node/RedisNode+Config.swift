@@ -152,7 +152,6 @@ extension RedisNode {
         for parameter in change.optional { settings.override(parameter) }
         applySettings()
         guard isForwarded else { return done() }
-        // Earlier releases do not know the value `default`.
         let pairs: [String] = change.optional.flatMap {
             [$0.key.text, Parameter($0.key, $0.value ?? $0.key.defaultValue).valueText]
         }

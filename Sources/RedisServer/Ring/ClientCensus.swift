@@ -10,7 +10,7 @@ import TorcWire
 final class ClientCensus {
     private static let waitMax: Duration = .milliseconds(50)
     static let question: CommandQuestion = CommandQuestion(RESPCommand([Array("info".utf8)]))
-    /// Also asks for `KeyspaceRows`, which 0.2.0 neither sends nor expects.
+    /// That of an INFO which waits for fresh `KeyspaceRows`.
     static let keyspaceQuestion: CommandQuestion = CommandQuestion(RESPCommand([Array("info".utf8), Array("keyspace".utf8)]))
 
     private unowned let node: RedisNode

@@ -66,7 +66,7 @@ extension RedisNode {
     private func rows(forPeer question: CommandQuestion) throws(RedisFault) -> [ReplyRow] {
         guard case .node(let kind)? = CommandTable.find(question.command.slice(0))?.kind else { return [] }
         switch kind {
-        case .info: return [censusRow] + (question == ClientCensus.keyspaceQuestion ? keyspaceRows : [])
+        case .info: return [censusRow] + keyspaceRows
         case .script: return scriptRows(for: question.command)
         case .function: return runningFunctions(question.version)
         case .config:

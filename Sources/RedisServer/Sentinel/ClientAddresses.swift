@@ -11,16 +11,14 @@ package struct ClientAddresses: Equatable {
     package var isReadOnlyAutomatic: Bool = false
 }
 
-/// Between nodes each address is one row, as text, which is empty for a missing port. 0.2.0 reads and writes only the first two.
+/// Between nodes each address is one row, as text, which is empty for a missing port.
 extension ClientAddresses {
     package init(data: NodeAddress) { self.init(data: data, sentinel: nil) }
 
     init?(_ rows: [ReplyRow]) {
-        func address(_ index: Int) -> NodeAddress? {
-            index < rows.count ? NodeAddress(String(decoding: rows[index].bytes, as: UTF8.self)) : nil
-        }
-        guard let data = address(0) else { return nil }
-        self.init(data: data, sentinel: address(1), readOnly: address(2), isReadOnlyAutomatic: rows.count > 2 && rows[2][0] != 0)
+        func address(_ index: Int) -> NodeAddress? { NodeAddress(String(decoding: rows[index].bytes, as: UTF8.self)) }
+        guard rows.count == 3, let data = address(0) else { return nil }
+        self.init(data: data, sentinel: address(1), readOnly: address(2), isReadOnlyAutomatic: rows[2][0] != 0)
     }
 
     package var rows: [ReplyRow] {

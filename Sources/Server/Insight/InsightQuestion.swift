@@ -2,8 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// What nodes ask each other for the dashboard. It travels as the command `INSIGHT name [payload]`, which a node of 0.2.0 does not know
-/// and answers with no rows.
+/// What nodes ask each other for the dashboard. It travels as the command `INSIGHT name [payload]`.
 enum InsightQuestion: String {
     // The names are on the wire: do not change them.
     /// Carries the sender's `NodeSample`, and needs no answer.

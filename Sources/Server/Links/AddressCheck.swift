@@ -105,5 +105,6 @@ final class AddressCheck: PeerLinkOwner {
     }
 
     func link(_ link: PeerLink, received hello: Hello) {}
+    func link(_ link: PeerLink, receivedHelloOf other: OtherProtocol) {}
     func link(_ link: PeerLink, received message: PeerMessage) {}
 }

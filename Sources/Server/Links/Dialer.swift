@@ -30,6 +30,7 @@ final class Dialer {
     var askedAt = Instant.zero
     /// Whether one of them was another than this node itself.
     var metOthers = false
+    var metOtherProtocol: Bool = false
     /// Whether somebody of the ring has answered there.
     var wasReached = false
     /// Of two secrets the other side may have only the one that is not in use here, so they are tried in turn.

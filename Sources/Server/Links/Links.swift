@@ -19,6 +19,8 @@ final class Links {
     /// were lost, must not arrive any more.
     private static let silenceMax = Duration.seconds(6)
     private static let silenceReplaceable = Duration.milliseconds(500)
+    /// Nodes of another protocol dial every second until they are upgraded.
+    private static let protocolWarningInterval: Duration = .seconds(60)
 
     private unowned let owner: any LinksOwner
     private let loop: Loop
@@ -31,6 +33,7 @@ final class Links {
     private var arriving: [ObjectIdentifier: PeerLink] = [:]
     private var unflushed: [PeerLink] = []
     private var checks = AddressChecks()
+    private var nextProtocolWarning: Instant = .zero
     private var isClosed = false
 
     init(loop: Loop, book: AddressBook, trust: Trust, owner: any LinksOwner) {
@@ -167,6 +170,7 @@ final class Links {
                 dialer.allRefused = true
                 dialer.respondents = []
                 dialer.metOthers = false
+                dialer.metOtherProtocol = false
                 dialer.askedAt = self.owner.now
                 self.dialNext(dialer)
             case .failure(let error):
@@ -318,6 +322,16 @@ extension Links: PeerLinkOwner {
         if shouldCheck { checks.add(hello.record, at: now) }
     }
 
+    func link(_ link: PeerLink, receivedHelloOf other: OtherProtocol) {
+        arriving[ObjectIdentifier(link)] = nil
+        if now >= nextProtocolWarning {
+            nextProtocolWarning = now + Links.protocolWarningInterval
+            let origin: String = link.stream.remoteAddress.map { " from \($0)" } ?? ""
+            owner.log.warning("refused a connection\(origin): \(other.warning(about: ["that node"]))")
+        }
+        link.answer(other.refusal, to: nil)
+    }
+
     func link(_ link: PeerLink, received welcome: Welcome) {
         guard trust.keyring.accepts(link.secret) else { return link.close(fault: "the secret has just changed") }
         let dialer = dialer(of: link)
@@ -342,7 +356,10 @@ extension Links: PeerLinkOwner {
             // Who has no ring has nothing to refuse with: the node says itself what it waits for.
             if let respondent, respondent.stand != .inRing { return }
             // The same again is not said again, but for what may end the node: the first may have come too early.
-            guard !isConnected, isFinal || dialer?.lastComplaint != reason else { return }
+            // That of another protocol shows in STATUS for as long as it is repeated.
+            guard !isConnected, isFinal || OtherProtocol(ofRefusal: reason) != nil || dialer?.lastComplaint != reason else {
+                return
+            }
             dialer?.lastComplaint = reason
             let whom = dialer.map { $0.intended?.text ?? $0.address.description } ?? "a node"
             owner.refused(
@@ -357,6 +374,7 @@ extension Links: PeerLinkOwner {
         if let respondent { dialer.respondents.append(respondent) }
         let known = KnownRefusal(reason)
         if known != .itself { dialer.metOthers = true }
+        if OtherProtocol(ofRefusal: reason) != nil { dialer.metOtherProtocol = true }
         guard dialer.intended == nil else {
             book.forget(dialer.address)
             return dialer.fail(now: now)
@@ -366,7 +384,8 @@ extension Links: PeerLinkOwner {
     }
 
     private func seedEnded(_ dialer: Dialer) {
-        let found = dialer.respondents
+        // A node of another protocol may have the ring, so the others behind the same name must not found one.
+        let found: [Respondent] = dialer.metOtherProtocol ? [] : dialer.respondents
         if found.isEmpty || dialer.metOthers { dialer.fail(now: now) } else { dialer.findsItself(now: now) }
         owner.seedAnswered(found, at: dialer.address, askedAt: dialer.askedAt)
     }
@@ -406,7 +425,7 @@ extension Links: PeerLinkOwner {
         if reason.isReset, dialer.intended != nil, !isClosed, dialer.shouldInsist() { return dial(dialer) }
         if !dialer.allRefused { dialer.triesOtherSecret.toggle() }
         guard dialer.intended != nil else {
-            if dialer.respondents.isEmpty { complain(dialer, words) }
+            if dialer.respondents.isEmpty, !dialer.metOtherProtocol { complain(dialer, words) }
             return seedEnded(dialer)
         }
         dialer.fail(now: now)

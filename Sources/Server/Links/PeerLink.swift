@@ -10,6 +10,7 @@ protocol PeerLinkOwner: AnyObject {
     var now: Instant { get }
     /// The other side introduces itself; answer with `PeerLink.answer`.
     func link(_ link: PeerLink, received hello: Hello)
+    func link(_ link: PeerLink, receivedHelloOf other: OtherProtocol)
     func link(_ link: PeerLink, received welcome: Welcome)
     func link(_ link: PeerLink, received message: PeerMessage)
     /// More has arrived of a frame of this size, but not all of it.
@@ -244,13 +245,8 @@ final class PeerLink {
         case .handshaking where isDialled:
             owner.link(self, received: try reader.read() as Welcome)
         case .handshaking:
-            do throws(DecodeError) {
-                owner.link(self, received: try reader.read() as Hello)
-            } catch {
-                let reason = "this node speaks version \(Hello.protocolVersion) of the protocol, but: \(error)"
-                answer(.refused(reason: reason, isFinal: true), to: nil)
-                owner.link(self, closed: .local, fault: "\(error)")
-            }
+            if let other = OtherProtocol(ofHello: reader) { return owner.link(self, receivedHelloOf: other) }
+            owner.link(self, received: try reader.read() as Hello)
         }
     }
 

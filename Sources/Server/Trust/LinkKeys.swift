@@ -9,7 +9,7 @@ import TorcWire
 struct LinkKeys {
     /// Why a node without a secret is refused. On the wire: do not change.
     static let secretNeeded = "this ring has a secret: start the node with -secret-file"
-    /// Read as a plain hello this would be a length over `Hello.bytesMax`, so an older node closes the connection at once.
+    /// Read as a plain hello this would be a length over `Hello.bytesMax`, so the two cannot be confused.
     static let opening: [UInt8] = [Hello.magic, 0x16, 3, 1]
 
     let keyring: Keyring

@@ -13,14 +13,14 @@ final class TunnelTests: XCTestCase {
     private func pair(generations: (UInt64, UInt64) = (1, 1)) -> [RelayedStream] {
         [
             RelayedStream(
-                from: Self.left, to: Self.right, in: .segments, generation: generations.0, routes: Self.routes, now: .zero),
+                from: Self.left, to: Self.right, as: .tunnel, generation: generations.0, routes: Self.routes, now: .zero),
             RelayedStream(
-                from: Self.right, to: Self.left, in: .segments, generation: generations.1, routes: Self.routes, now: .zero),
+                from: Self.right, to: Self.left, as: .tunnel, generation: generations.1, routes: Self.routes, now: .zero),
         ]
     }
 
-    private func flush(_ tunnel: RelayedStream, now: Instant = .zero) -> [(segment: TunnelSegment, route: NodeID)] {
-        var sent: [(TunnelSegment, NodeID)] = []
+    private func flush(_ tunnel: RelayedStream, now: Instant = .zero) -> [(segment: RelayMessage, route: NodeID)] {
+        var sent: [(RelayMessage, NodeID)] = []
         tunnel.flush(now: now) { sent.append(($0, $1)) }
         return sent
     }
@@ -34,7 +34,7 @@ final class TunnelTests: XCTestCase {
             var random = Random(seed: seed)
             let ends = pair(generations: (1 + seed % 3, 2))
             var (sent, delivered): ([[PeerMessage]], [[PeerMessage]]) = ([[], []], [[], []])
-            var underWay: [(to: Int, segment: TunnelSegment, route: NodeID)] = []
+            var underWay: [(to: Int, segment: RelayMessage, route: NodeID)] = []
             var now = Instant.zero
             for step in 0..<5_000 where step < 100 || sent.map(\.count) != delivered.map(\.count) {
                 now = now + .milliseconds(20)
@@ -50,7 +50,7 @@ final class TunnelTests: XCTestCase {
                     let fate = Int.random(in: 0..<10, using: &random)
                     let (to, segment, route) = fate == 0 ? underWay[index] : underWay.remove(at: index)
                     guard fate != 1 else { continue }
-                    guard case .messages(let messages) = ends[to].onSegment(segment, through: route, now: now) else {
+                    guard case .messages(let messages) = ends[to].receive(segment, through: route, now: now) else {
                         return XCTFail("seed \(seed): the tunnel ended")
                     }
                     delivered[1 - to] += messages
@@ -83,15 +83,22 @@ final class TunnelTests: XCTestCase {
         let (old, new) = (pair(), pair(generations: (2, 2))[0])
         for (sender, expected) in [(old[0], RelayedStream.Arrival.messages([.keepAlive])), (new, .restarted)] {
             sender.enqueue(.keepAlive)
-            XCTAssertEqual(old[1].onSegment(flush(sender)[0].segment, through: Self.routes[0], now: .zero), expected)
+            XCTAssertEqual(old[1].receive(flush(sender)[0].segment, through: Self.routes[0], now: .zero), expected)
         }
     }
 
     func test_nonsense_breaksTheTunnel() {
         for (acknowledged, bytes) in [(UInt64(9), [UInt8]()), (0, [255, 255, 255, 255]), (0, [1, 0, 0, 0, 0])] {
-            let segment = TunnelSegment(
-                from: Self.right, to: Self.left, generation: 1, acknowledged: acknowledged, offset: 0, bytes: bytes)
-            XCTAssertEqual(pair()[0].onSegment(segment, through: Self.routes[0], now: .zero), .broken)
+            let segment = RelayMessage(
+                from: Self.right, to: Self.left, link: 1, .tunnel(.init(acknowledged: acknowledged, offset: 0, bytes: bytes)))
+            XCTAssertEqual(pair()[0].receive(segment, through: Self.routes[0], now: .zero), .broken)
         }
+    }
+}
+
+extension RelayedStream {
+    fileprivate func receive(_ message: RelayMessage, through node: NodeID, now: Instant) -> Arrival {
+        guard case .tunnel(let segment) = message.body else { return .broken }
+        return onSegment(segment, of: message.link, through: node, now: now)
     }
 }

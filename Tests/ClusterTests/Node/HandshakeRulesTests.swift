@@ -21,7 +21,7 @@ final class HandshakeRulesTests: XCTestCase {
     private func objection(
         to record: RingRecord = record("server2", disk: 2), ring: UInt64? = 7, replicas: UInt8 = 3,
         dialled: String? = nil, known: RingRecord? = nil, liveness: Liveness = .alive,
-        isConnected: Bool = false, start: NodeStart? = nil
+        isConnected: Bool = false, start: NodeStart = NodeStart(life: 1, takesPart: true)
     ) -> (reason: String, isFinal: Bool)? {
         let hello = Hello(
             ring: ring.map(RingID.init(rawValue:)), replicas: replicas, record: record,
@@ -39,7 +39,9 @@ final class HandshakeRulesTests: XCTestCase {
     }
 
     func test_objection_newDiskThatDialsTwice_isNoRivalOfItself() {
-        let hello = Hello(ring: nil, replicas: 3, record: Self.record("server2", disk: 3, status: .joining), dialled: nil)
+        let hello = Hello(
+            ring: nil, replicas: 3, record: Self.record("server2", disk: 3, status: .joining), dialled: nil,
+            start: NodeStart(life: 1, takesPart: true))
         var known = HandshakeRules.Acquaintance(record: Self.record("server2", disk: 2), liveness: .dead, isConnected: true)
         known.linkedDisk = DiskID(rawValue: 3)
         XCTAssertNil(rules.objection(to: hello, known: known))

@@ -422,7 +422,7 @@ final class RingNodeTests: XCTestCase {
     func test_judge_idOfASilentLiveNode_isRefusedButNotForGood() throws {
         let ring = nodes.makeRing(2)
         let stranger = RingRecord.sample("node2", disk: 9, port: 9)
-        let hello = Hello(ring: nil, replicas: 3, record: stranger, dialled: nil)
+        let hello = Hello(ring: nil, replicas: 3, record: stranger, dialled: nil, start: NodeStart(life: 1, takesPart: true))
         var answers: [Bool] = []
         for pause in [0, 2_000] {
             let later = nodes.now + .milliseconds(pause)

@@ -266,7 +266,9 @@ final class SettingsTests: XCTestCase {
     func test_ringWithSettings_acceptsANodeWithOtherReplicas() {
         var rules = HandshakeRules(own: .sample("server1", disk: 1, port: 1), ring: TestNodes.ring, replicas: 5)
         rules.settings = 2
-        let hello = Hello(ring: TestNodes.ring, replicas: 3, record: .sample("server2", disk: 2, port: 2), dialled: nil)
+        let hello = Hello(
+            ring: TestNodes.ring, replicas: 3, record: .sample("server2", disk: 2, port: 2), dialled: nil,
+            start: NodeStart(life: 1, takesPart: true))
         XCTAssertNil(rules.objection(to: hello, known: nil))
     }
 }

@@ -33,7 +33,7 @@ final class LinksTests: XCTestCase {
 
     private func connect(as record: RingRecord, ring: RingID? = nil) throws -> TestClient {
         let client = try TestClient(connectedTo: listener.address)
-        let hello = Hello(ring: ring, replicas: 3, record: record, dialled: nil)
+        let hello = Hello(ring: ring, replicas: 3, record: record, dialled: nil, start: NodeStart(life: 1, takesPart: true))
         var body = ByteWriter()
         body.write(hello)
         var writer = ByteWriter()

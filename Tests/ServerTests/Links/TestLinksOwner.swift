@@ -29,7 +29,7 @@ final class TestLinksOwner: LinksOwner {
     }
 
     func hello(to node: NodeID?) -> Hello {
-        Hello(ring: nil, replicas: 3, record: Self.record("here"), dialled: node)
+        Hello(ring: nil, replicas: 3, record: Self.record("here"), dialled: node, start: NodeStart(life: 1, takesPart: true))
     }
     func judge(_ hello: Hello) -> Welcome {
         .accepted(ring: RingID(rawValue: 1), replicas: 3, record: Self.record("here"))

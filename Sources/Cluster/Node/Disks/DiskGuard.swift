@@ -50,7 +50,7 @@ final class DiskGuard {
         isOnTrial ? local.linkedNodes.contains(node) : local.silence(of: node).map { $0 < Self.silenceMax } ?? false
     }
 
-    func onAccepted(_ hello: Hello) { disks.introduce(hello.record.node, life: hello.start?.life) }
+    func onAccepted(_ hello: Hello) { disks.introduce(hello.record.node, life: hello.start.life) }
 
     func onLinkOpened(with record: RingRecord) {
         disks.open(record)
@@ -151,7 +151,8 @@ final class DiskGuard {
     func refusal(ofRival hello: Hello) -> Welcome? {
         let record: RingRecord = hello.record
         let disputed: Welcome = .refused(reason: KnownRefusal.disputed.rawValue, isFinal: false)
-        guard let rival = hello.start, !local.has(.letClonesIn) else { return nil }
+        guard !local.has(.letClonesIn) else { return nil }
+        let rival: NodeStart = hello.start
         if record.member == settings.member {
             guard rival.life != local.ownDisk.life, local.isInRing || isOnTrial else { return nil }
             guard stays(against: rival, at: record.address) else { return disputed }

@@ -70,7 +70,7 @@ package struct HandshakeRules {
             if known.record.status == .gone { return nil }
             if known.isConnected, known.linkedDisk != record.disk { return (HandshakeRules.inUse(known.record), true) }
             // It was the node's disk before the one that the ring knows now. Who joins, or takes part, is none of that.
-            if hello.start?.takesPart == false, record.status != .joining, known.record.supersedes(record) {
+            if !hello.start.takesPart, record.status != .joining, known.record.supersedes(record) {
                 return (HandshakeRules.older(record.node), true)
             }
             guard known.liveness == .dead || known.record.status >= .down else {

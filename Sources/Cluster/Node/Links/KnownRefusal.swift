@@ -1,5 +1,5 @@
-/// Refusals that a node acts on. On the wire a refusal is its text, for a person to read; nodes of other releases say the same,
-/// so these words do not change.
+/// Refusals that a node acts on. On the wire a refusal is its text, for a person to read,
+/// so these words are part of the protocol.
 package enum KnownRefusal: String, CaseIterable {
     /// Who has dialled itself.
     case itself = "this is the node itself"

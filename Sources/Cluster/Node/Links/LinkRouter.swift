@@ -1,3 +1,4 @@
+import TorcBase
 import TorcControl
 import TorcModel
 import TorcReplication
@@ -19,13 +20,13 @@ final class LinkRouter: Outbox {
     var isAnyDue: Bool { !due.isEmpty }
     var knownPeers: [NodeID] { detours.sortedNodes }
 
-    func stream(to node: NodeID, in envelope: RelayedStream.Envelope) -> RelayedStream? {
-        detours[node].flatMap { $0.envelope == envelope ? $0 : nil }
+    func stream(to node: NodeID, as kind: RelayedStream.Kind) -> RelayedStream? {
+        detours[node].flatMap { $0.kind == kind ? $0 : nil }
     }
 
     /// Visits them in the order of their peers' ids. `body` may close any of them.
-    func forEachStream(in envelope: RelayedStream.Envelope, _ body: (RelayedStream) -> Void) {
-        for node in knownPeers { stream(to: node, in: envelope).map(body) }
+    func forEachStream(as kind: RelayedStream.Kind, _ body: (RelayedStream) -> Void) {
+        for node in knownPeers { stream(to: node, as: kind).map(body) }
     }
 
     func open(_ stream: RelayedStream) { detours[stream.peer] = stream }
@@ -43,29 +44,30 @@ final class LinkRouter: Outbox {
 
     @inline(never)
     private func send(_ message: PeerMessage, on stream: RelayedStream) {
-        switch stream.envelope {
-        case .pieces: for piece in stream.pieces(of: message) { host.send(.relay(piece), to: stream.routes[0]) }
-        case .segments:
-            stream.enqueue(message)
-            markDue(stream)
-        }
+        stream.enqueue(message)
+        // A link's messages leave at once, as on a direct one: they may carry a tunnel's segments, or be the node's last words.
+        if stream.kind == .link { flush(stream, now: host.readClock()) } else { markDue(stream) }
     }
 
     func unsentBytes(to node: NodeID) -> Int {
-        guard let stream = detours[node] else { return host.unsentBytes(to: node) }
-        return stream.envelope == .pieces ? host.unsentBytes(to: stream.routes[0]) : stream.unacknowledgedBytes
+        detours[node]?.unacknowledgedBytes ?? host.unsentBytes(to: node)
     }
 
     func markDue(_ stream: RelayedStream) {
         if !exchange(&stream.isDue, with: true) { due.append(stream) }
     }
 
-    /// Sends the segments that are due. Their route may itself be a relayed link.
-    func flush(at local: any LinkEndpoint) {
+    /// Sends the segments that are due.
+    func flush(now: Instant) {
         for stream in exchange(&due, with: []) where detours[stream.peer] === stream {
             stream.isDue = false
-            stream.flush(now: local.now) { local.send(.gateway(.segment($0)), to: $1) }
+            flush(stream, now: now)
         }
+    }
+
+    /// The route of a tunnel may itself be a relayed link. That of a link is direct.
+    private func flush(_ stream: RelayedStream, now: Instant) {
+        stream.flush(now: now) { if stream.kind == .link { host.send(.relay($0), to: $1) } else { send(.relay($0), to: $1) } }
     }
 }
 

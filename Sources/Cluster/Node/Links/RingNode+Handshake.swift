@@ -85,6 +85,12 @@ extension RingNode {
     package func onRefusal(
         by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64
     ) {
+        // Even a final refusal is only a partition then, which ends when that node is upgraded.
+        if let other = OtherProtocol(ofRefusal: reason) {
+            let peer: String = ring.records.first { $0.address.description == whom }?.node.text ?? whom
+            if let news = protocolRefusals.onRefusal(by: peer, speaking: other, now: now) { host.note(.warning(news)) }
+            return
+        }
         // It may have joined, or refuted its death, since it introduced itself, and the other side have heard of
         // that first: then it was taken for an older copy of itself, and is judged anew when it dials again.
         guard incarnation == presentRecord.incarnation else { return }

@@ -13,6 +13,7 @@ extension RingNode {
 
     func openLink(with record: RingRecord, isGateway: Bool) {
         relays.cancelOffers(with: record.node)
+        for name in [record.node.text, record.address.description] { protocolRefusals.forget(name) }
         guard !settings.isGateway else { return openLinkAsGateway(to: record) }
         guard !isGateway else { return openLink(toGateway: record) }
         links.open(to: record.node, isGateway: false)

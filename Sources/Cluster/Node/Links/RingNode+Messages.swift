@@ -7,7 +7,7 @@ extension RingNode {
     package func onMessage(_ message: PeerMessage, from node: NodeID) {
         if !message.isPeriodic { noteActivity() }
         if router.hasDetours { relays.onDirectMessage(from: node) }
-        guard case .relay(let relayed) = message else { return receive(message, from: node) }
+        guard case .relay(let relayed) = message, !relayed.isOfTunnel else { return receive(message, from: node) }
         // A link that is busy with relayed traffic carries no keep-alives.
         noteContact(node)
         replicator.onSignOfLife(from: node, now: now)
@@ -42,7 +42,8 @@ extension RingNode {
             coordinator.provisional.hold(responses, from: node)
         case .keepAlive, .health, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery,
             .repairReport,
-            .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .channels:
+            .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .relay,
+            .channels:
             replicator.onSignOfLife(from: node, now: now)
             service.provisional.commitAcknowledged()
             dispatch(message, from: node)
@@ -75,6 +76,7 @@ extension RingNode {
         case .foundingPlan(let plan): onFoundingPlan(plan)
         case .records(let exchange): take(exchange, from: node)
         case .gateway(let message): onGatewayMessage(message, from: node)
+        case .relay(let message): onTunnelMessage(message, from: node)
         case .channels(let message): channels.onMessage(message, from: node)
         default: assertionFailure("no part handles this message")
         }
@@ -98,7 +100,7 @@ extension PeerMessage {
     /// Questions for clocks and for how a node is are answered, and users are heard of, whatever its disk is.
     fileprivate var isAboutSlotsOrRing: Bool {
         switch self {
-        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway, .disk, .health: false
+        case .clockQuestion, .clock, .statusRequest, .statusReport, .users, .gateway, .relay, .disk, .health: false
         default: true
         }
     }

@@ -77,7 +77,8 @@ extension RingNode {
     }
 
     package var networkWarnings: [String] {
-        connectivity.warnings + addressProblems.warnings + replicator.readReplicas.lagWarnings
+        protocolRefusals.warnings(now: now) + connectivity.warnings + addressProblems.warnings
+            + replicator.readReplicas.lagWarnings
     }
     package var clockWarnings: [String] { ownClock.warnings }
     package var configurationWarnings: [String] {

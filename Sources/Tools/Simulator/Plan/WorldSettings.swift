@@ -38,7 +38,7 @@ package struct WorldSettings: Sendable {
     package var gatewaysFail: Bool = false
     /// Whether clients stay away from the nodes of the ring.
     package var clientsUseOnlyGateways: Bool = false
-    /// Whether nodes relay around a broken link. Without that, as in earlier releases, the replication protocol has to cope with it.
+    /// Whether nodes relay around a broken link. Without that, the replication protocol has to cope with it.
     package var watchesReach: Bool = true
     /// Whether nodes look for degraded ones.
     package var watchesHealth: Bool = false

@@ -17,11 +17,14 @@ extension SimulatedNode {
     /// Shows `SealWatch` a message that leaves. A message inside a relayed link counts as sent on that link.
     func checkSeals(_ message: PeerMessage, on connection: Connection) {
         guard case .relay(let relayed) = message else { return checkSeals(message, onLink: connection.number) }
-        guard relayed.source == name, case .data(_, _, let bytes) = relayed.body else { return }
-        // The messages that matter here fit into one piece.
-        var reader = ByteReader(bytes)
-        guard let inner: PeerMessage = try? reader.read(), reader.isAtEnd else { return }
-        checkSeals(inner, onLink: Int(truncatingIfNeeded: relayed.link))
+        guard relayed.source == name, case .data(let segment) = relayed.body else { return }
+        // The messages that matter here fit into one segment, behind their length.
+        var reader: ByteReader = ByteReader(segment.bytes)
+        while let length = try? reader.readUInt32(), case let end = reader.remaining - Int(length),
+            let inner: PeerMessage = try? reader.read(), reader.remaining == end
+        {
+            checkSeals(inner, onLink: Int(truncatingIfNeeded: relayed.link))
+        }
     }
 
     private func checkSeals(_ message: PeerMessage, onLink link: Int) {
