@@ -3,6 +3,7 @@ import TorcCluster
 import TorcModel
 import XCTest
 
+@testable import TorcReplication
 @testable import TorcSimulator
 
 /// Members that are out of space, in a ring of three.
@@ -201,6 +202,32 @@ final class FullMemberTests: XCTestCase {
         scene.write(.delete, 100..<240)
         XCTAssertTrue(scene.world.run(upTo: .seconds(10)) { holding() == .whole && scene.keys(at: full) == 100 })
         XCTAssertNil(scene.world.failure)
+    }
+
+    /// - Returns: whether the leader would send its log to a full member that lacks many writes, all of them pending.
+    private func offersPendingWrites(_ defect: Defect?) throws -> Bool {
+        let scene = Scene(defect: defect)
+        let (leader, full, other) = (scene.ring[scene.nodes[0]], scene.nodes[1], scene.nodes[2])
+        scene.fill(full)
+        scene.set(0..<1)
+        for node in [full, other] { scene.world.perform(.stallDisk(node, for: .seconds(1))) }
+        leader.receive {
+            for key in UInt8(1)..<20 {
+                let write = Write(.set([UInt8](repeating: 1, count: 500)), for: .forever)
+                $0.coordinator.ask(.write(write), of: [7, key], in: scene.slot) { _ in }
+            }
+        }
+        scene.world.run(for: .milliseconds(50))
+        let replicator = try XCTUnwrap(leader.process?.replicator)
+        let replica = replicator.replica(scene.slot)
+        XCTAssertLessThan(replica.log.commit, replica.log.position)
+        return replicator.capacity.hasSpace(scene.ring[full].member, forLogOf: replica, after: replica.log.commit)
+    }
+
+    /// A comparison cannot bring pending writes, so it would never end.
+    func test_fullMember_thatLacksOnlyPendingWrites_isNotToldToCompare() throws {
+        XCTAssertTrue(try offersPendingWrites(nil))
+        XCTAssertFalse(try offersPendingWrites(.compareForPendingWrites))
     }
 
     func test_deletes_reachAFullMember_withoutTheDataThatCameBetween() {

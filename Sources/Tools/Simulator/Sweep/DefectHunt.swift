@@ -26,6 +26,7 @@ package struct DefectHunt: Sendable {
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
+        .forgetLeases, .compareForPendingWrites,
     ]
 
     package let defect: Defect
