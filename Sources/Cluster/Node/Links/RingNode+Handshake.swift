@@ -87,6 +87,8 @@ extension RingNode {
     ) {
         // Even a final refusal is only a partition then, which ends when that node is upgraded.
         if let other = OtherProtocol(ofRefusal: reason) {
+            // Until the trial ends, the ring has no records by which to name a seed.
+            guard !diskGuard.isOnTrial else { return }
             let peer: String = ring.records.first { $0.address.description == whom }?.node.text ?? whom
             if let news = protocolRefusals.onRefusal(by: peer, speaking: other, now: now) { host.note(.warning(news)) }
             return
