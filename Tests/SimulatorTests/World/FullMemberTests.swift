@@ -212,7 +212,7 @@ final class FullMemberTests: XCTestCase {
         scene.set(0..<1)
         for node in [full, other] { scene.world.perform(.stallDisk(node, for: .seconds(1))) }
         leader.receive {
-            for key in UInt8(1)..<20 {
+            for key in UInt8(1)..<60 {
                 let write = Write(.set([UInt8](repeating: 1, count: 500)), for: .forever)
                 $0.coordinator.ask(.write(write), of: [7, key], in: scene.slot) { _ in }
             }
