@@ -135,7 +135,8 @@ def measure_all():
     ring = CountedRing(1, '-replicas', '1')
     counts = measure(ring, LONE, FEW, MANY, clients=1, pipeline=16)
     ring.close()
-    ring = CountedRing(3, '-failover-after', '60s', '-sharding', 'always')
+    # In strict order, pipelines that conflict across shards try again after a pause, which never ends while the clock stands.
+    ring = CountedRing(3, '-failover-after', '60s', '-sharding', 'always', '-pipeline-order', 'per-key')
     processes.until(lambda: ring.nodes[0].ask('EVAL', 'return 1', 1, 'key') == (':', b'1'), 60, 'the ring runs scripts')
     for database in (0, 1): reference_loads.prepare(ring.nodes[0], database, REFERENCE.keys)
     counts |= measure(ring, SHARED, 8_000, 32_000, clients=48, pipeline=16)
