@@ -13,8 +13,8 @@ final class DataFolderTests: IntegrationTestCase {
         let node = try stoppedNode()
         let path = dataPath("server1") + "/torc"
         let text = try String(contentsOfFile: path, encoding: .utf8)
-        XCTAssertTrue(text.hasPrefix("format 17\n"))
-        let newer = text.replacingOccurrences(of: "format 17\n", with: "format 99\n")
+        XCTAssertTrue(text.hasPrefix("format 18\n"))
+        let newer = text.replacingOccurrences(of: "format 18\n", with: "format 99\n")
         try newer.write(toFile: path, atomically: true, encoding: .utf8)
         let again = try startNode("server1", port: node.port)
         XCTAssertEqual(try again.process.waitForExit(), 1)
