@@ -219,7 +219,8 @@ extension RingNode {
     }
 
     private func noteIgnoredLayoutFlag() {
-        guard layout != settings.layout else { return }
+        // `ShardingMigration` has yet to apply the flags to a ring that had a shard for each slot.
+        guard layout != settings.layout, layout != .sharded || ![.auto, .always].contains(settings.layout) else { return }
         let (own, ring): (String, String) = (settings.layout.flag(against: layout), layout.flag(against: settings.layout))
         host.note(.info("this ring \(layout == .auto ? "has" : "was founded with") \(ring), so \(own) does not apply"))
     }

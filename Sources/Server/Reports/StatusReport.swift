@@ -21,7 +21,6 @@ struct StatusReport {
     /// In the order of their ids; `waiting` is made of what they say.
     let nodes: [Node]
     var redundancy: Redundancy = Redundancy()
-    /// Nil in a ring with a shard for each slot.
     var shards: Int?
     /// Nil unless the ring is one shard.
     var leader: NodeID?
