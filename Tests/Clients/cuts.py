@@ -21,8 +21,8 @@ class Door(Relay):
     async def carry(self, reader, writer):
         try:
             first = await reader.read(1 << 16)
-            # In a node's handshake its own id follows 24 bytes of other fields. Clients are never cut off.
-            found = re.search(rb'n\d', first[24:]) if first.startswith(b'\xf5') else None
+            # In a node's handshake its own id follows 18 bytes of other fields. Clients are never cut off.
+            found = re.search(rb'n\d', first[18:]) if first.startswith(b'\xf5') else None
             source = found[0].decode() if found else None
             far_reader, far_writer = await asyncio.open_connection(*self.target)
             await asyncio.gather(self.pass_on(first, reader, far_writer, (source, self.node.name)),
