@@ -36,10 +36,8 @@ extension HTTPConversation {
                 case .answer(.piece(let piece?)):
                     pieces[index] = piece
                     bytes += piece.size
-                case .answer(.piece(nil)) where request.after == nil && request.since == nil:
-                    failure = HTTPFault(.gone, "slot \(slot.index) cannot be read at that cut any more; begin again at a new one")
                 case .answer(.piece(nil)):
-                    failure = HTTPFault(.gone, "the slot's log does not reach back so far; begin with its first page")
+                    failure = HTTPFault(.gone, "slot \(slot.index) cannot be read at that cut any more; begin again at a new one")
                 default: failure = failure ?? HTTPFault(outcome)
                 }
                 done()

@@ -80,10 +80,9 @@ final class QueryWireFormatTests: XCTestCase {
             try check(
                 TorcModel.Operation.query(
                     .page(after: one([nil, bytes()]), known: one([nil, version()]), takesLarge: one([true, false]))))
-            try check(TorcModel.Operation.query(.changes(since: version())))
             let cut = Cut(number: version().rawValue, slotsDone: one([0, 7, Slot.count]))
             for query in [
-                .page(after: bytes(), cut: cut), .changes(since: version(), cut: cut), .closeCut(cut.number), SlotQuery.openCut,
+                .page(after: bytes(), cut: cut),  .closeCut(cut.number), SlotQuery.openCut,
             ] {
                 try check(TorcModel.Operation.query(query))
             }

@@ -4,17 +4,11 @@ import TorcProtocol
 
 /// Reads the slots of a running ring at one `Cut`, as pieces in slot order (docs/design/backup.md).
 ///
-/// The pages of a large slot are followed by what was written since the first of them. If the nodes no longer have that, the slot
-/// begins again. If they lose the cut, all slots begin again at a later one.
+/// If the nodes lose the cut, all slots begin again at a later one.
 final class CutReader {
     private static let slotsAtOnce: Int = 256
-    private static let triesMax: Int = 5
     /// Before each attempt at a cut. They add up to two minutes, in which a change of the ring can end.
     private static let pauseSeconds: [UInt32] = [0, 0, 2, 4, 8, 16, 32, 60]
-    /// The nodes keep the writes since a page for at least this long (`Supplier.pin`).
-    private static let freshFor: Duration = .seconds(2)
-    /// Changes are fetched between pages too, since a database may take minutes and no log is that long.
-    private static let changesEvery: Duration = .milliseconds(200)
 
     private let source: SlotSource
     private let indices: Range<Int>
@@ -58,18 +52,14 @@ final class CutReader {
         var next: Int = indices.lowerBound
         while next < indices.upperBound {
             guard let pieces = try source.answer(to: request(from: next)) else { return false }
-            let came: ContinuousClock.Instant = ContinuousClock.now
             next += pieces.count
             // The ring reads on while these are processed.
             if pieces.allSatisfy(\.isLast), next < indices.upperBound { source.ask(request(from: next)) }
             for piece in pieces {
-                if piece.isLast {
-                    try add(piece)
-                } else {
-                    // An empty page stands for a large entry, which the ring sends only if its slot is requested alone.
-                    let isFresh: Bool = piece.end != nil && ContinuousClock.now - came < Self.freshFor
-                    guard try complete(piece.slot, isFresh ? piece : nil) else { return false }
-                }
+                // An empty page stands for a large entry, which the ring sends only if its slot is requested alone.
+                let first: SlotPiece? =
+                    piece.isLast || piece.end != nil ? piece : try ask(piece.slot, known: olderVersions?[piece.slot.index])
+                guard let first, try addSlot(from: first) else { return false }
             }
             progress.show(Double(next) / Double(Slot.count), bytes: bytesRead)
         }
@@ -84,64 +74,27 @@ final class CutReader {
     private func add(_ piece: SlotPiece) throws(CLIError) {
         try onPiece(piece)
         bytesRead += UInt64(piece.entries.payloadBytes)
-        // Changes are not held up: they would never end.
-        if piece.kind != .changes { pace.pass(piece.entries.payloadBytes) }
+        pace.pass(piece.entries.payloadBytes)
     }
 
-    /// Gets a slot that has more than one page.
-    /// - Parameter page: its first page, if that has been read already.
     /// - Returns: false if the cut is lost.
-    private func complete(_ slot: Slot, _ page: SlotPiece?) throws(CLIError) -> Bool {
-        var page: SlotPiece? = page
-        for _ in 0..<Self.triesMax {
-            if page == nil { page = try ask(slot, known: olderVersions?[slot.index]) }
-            guard let first = page else { return false }
-            page = nil
-            try add(first)
-            if first.isLast { return true }
-            if try addRest(behind: first) { return true }
-        }
-        throw CLIError(
-            message: "slot \(slot) is written to faster than it can be copied; try again at another time, or with a higher -rate",
-            code: .unavailable)
-    }
-
-    /// - Returns: false if the slot has to be read again.
-    private func addRest(behind first: SlotPiece) throws(CLIError) -> Bool {
+    private func addSlot(from first: SlotPiece) throws(CLIError) -> Bool {
+        try add(first)
+        guard !first.isLast else { return true }
         let known: Version? = first.kind.isNewer ? olderVersions?[first.slot.index] : nil
         var page: SlotPiece = first
-        var told: (version: Version, at: ContinuousClock.Instant) = (first.version, .now)
         while !page.isLast {
             guard let next = try ask(page.slot, after: page.end, known: known) else { return false }
             try add(next)
             page = next
             progress.show(Double(page.slot.index) / Double(Slot.count), bytes: bytesRead)
-            guard page.isLast || ContinuousClock.now - told.at >= Self.changesEvery else { continue }
-            guard let version = try addChanges(since: told.version, page.slot) else { return false }
-            told = (version, .now)
         }
+        try add(SlotPiece(slot: page.slot, kind: .changes, isLast: true, version: page.version))
         return true
     }
 
-    /// - Returns: the version that they reach; nil if the nodes no longer have them.
-    private func addChanges(
-        since version: Version, _ slot: Slot
-    ) throws(CLIError) -> Version? {
-        var version: Version = version
-        while let changes = try ask(slot, since: version) {
-            try add(changes)
-            if changes.isLast { return changes.version }
-            version = changes.version
-        }
-        return nil
-    }
-
-    private func ask(
-        _ slot: Slot, after: [UInt8]? = nil, since: Version? = nil, known: Version? = nil
-    ) throws(CLIError) -> SlotPiece? {
+    private func ask(_ slot: Slot, after: [UInt8]? = nil, known: Version?) throws(CLIError) -> SlotPiece? {
         let known: [Version] = known.map { [$0] } ?? []
-        let request: HTTPSlotsRequest = HTTPSlotsRequest(
-            slots: slot.index...slot.index, after: after, since: since, known: known, cut: cut)
-        return try source.answer(to: request)?.first
+        return try source.answer(to: HTTPSlotsRequest(slots: slot.index...slot.index, after: after, known: known, cut: cut))?.first
     }
 }

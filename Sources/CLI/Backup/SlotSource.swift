@@ -40,7 +40,7 @@ final class SlotSource {
         asked = (request, ring.number)
     }
 
-    /// - Returns: nil if the slot has to be read again from its first page. For a first page: if the cut is lost.
+    /// - Returns: nil if the cut is lost.
     func answer(to request: HTTPSlotsRequest) throws(CLIError) -> [SlotPiece]? {
         try ring.retrying { line throws(CLIError) in
             defer { asked = nil }

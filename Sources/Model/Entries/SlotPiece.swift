@@ -2,9 +2,8 @@ import TorcBase
 
 /// What somebody outside of the ring takes of a slot to have a copy of it: `torc backup`.
 ///
-/// First come pages of its entries in key order, then, where these were several, what was written since the first one; some
-/// of that may stand between the pages. All applied in this order, with a later one over an earlier one, they are the slot
-/// as it was at the version of the last.
+/// A slot is pages of its entries in key order. In a backup, several pages end with a piece of `changes`. That is empty if the slot was
+/// read at a cut; stored backups may also have changes there and between the pages, and a later piece then overrides an earlier one.
 ///
 /// Who has the slot as it was at an earlier version gets `same`, or pages that leave out what it has: of that they say only which
 /// entries are still there (`KeptEntries`).

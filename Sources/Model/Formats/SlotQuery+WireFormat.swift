@@ -25,13 +25,11 @@ extension SlotQuery: WireFormat {
             writer.write(keys: keys)
             writer.write(version)
         case .page(let after, let known, let takesLarge, let cut):
-            if let cut { writer.write(kind: 21, cut) } else { writer.write(UInt8(7)) }
+            writer.write(UInt8(7))
             writer.write(after)
             writer.write(known)
             writer.write(takesLarge)
-        case .changes(let version, let cut):
-            if let cut { writer.write(kind: 22, cut) } else { writer.write(UInt8(8)) }
-            writer.write(version)
+            writer.write(cut)
         case .openCut: writer.write(UInt8(23))
         case .closeCut(let number): writer.write(kind: 24, number)
         case .names(let space, let after, let countMax, let withExpired):
@@ -43,9 +41,7 @@ extension SlotQuery: WireFormat {
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        let kind: UInt8 = try reader.readUInt8()
-        let cut: Cut? = kind == 21 || kind == 22 ? try reader.read() as Cut : nil
-        switch kind {
+        switch try reader.readUInt8() {
         case 1: self = .entries(try reader.readKeys())
         case 2:
             let after = try reader.readOptionalKey()
@@ -58,11 +54,10 @@ extension SlotQuery: WireFormat {
         case 5: self = .randomKey
         case 20: self = .emptySlots
         case 6: self = .entriesSince(try reader.readKeys(), try reader.read())
-        case 7, 21:
+        case 7:
             let after = try reader.readOptionalKey()
             let known: Version? = try reader.readOptional()
-            self = .page(after: after, known: known, takesLarge: try reader.readBool(), cut: cut)
-        case 8, 22: self = .changes(since: try reader.read(), cut: cut)
+            self = try .page(after: after, known: known, takesLarge: reader.readBool(), cut: reader.readOptional())
         case 23: self = .openCut
         case 24: self = .closeCut(try reader.readUInt64())
         case 9:

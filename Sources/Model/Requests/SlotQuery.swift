@@ -26,9 +26,7 @@ package enum SlotQuery: Equatable, Sendable {
     ///   - takesLarge: also an entry of more than `Limits.piecePayloadMax`. Else there is none in the page, and it is not the last.
     ///   - cut: leave out what comes after it.
     case page(after: [UInt8]?, known: Version? = nil, takesLarge: Bool = true, cut: Cut? = nil)
-    /// What was written since this version, for who has taken pages meanwhile.
-    case changes(since: Version, cut: Cut? = nil)
-    /// Begins a backup. The answer is a `count`: the number of its `Cut`, or 0 if the ring needs none.
+    /// Begins a backup. The answer is a `count`: the number of its `Cut`.
     case openCut
     case closeCut(UInt64)
     /// As `keys`, and so is its answer: the names of a space.
@@ -39,7 +37,7 @@ package enum SlotQuery: Equatable, Sendable {
     /// What it says about a running backup.
     package var cut: Cut? {
         switch self {
-        case .page(_, _, _, let cut), .changes(_, let cut): cut
+        case .page(_, _, _, let cut): cut
         case .closeCut(let number): Cut(number: number, slotsDone: Slot.count)
         case .entries, .keys, .holders, .place, .randomKey, .entriesSince, .names, .emptySlots, .openCut: nil
         }
@@ -57,8 +55,7 @@ package enum SlotAnswer: Equatable, Sendable {
     case count(UInt64)
     /// As `entries`, and the version up to which the copy had all writes of the slot.
     case entriesAt([Entry?], Version)
-    /// Nil: what was written since is forgotten, or what is known was undone: only from the first page on is there a copy of the slot.
-    /// For a first page it means that the slot cannot be read at the cut any more.
+    /// Nil if the slot cannot be read at the cut any more, or if the known version was undone after the first page.
     case piece(SlotPiece?)
     /// Of a procedure that only reads (`ProcedureReply`).
     case reply([UInt8])

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 
 /// `GET /cluster/slots/FIRST-LAST`: what is in these slots, as a row of `SlotPiece`; it may end before the last slot, where that is
-/// much. Of one slot alone, `GET /cluster/slots/N`, also what is behind a key, or was written since a version.
+/// much. Of one slot alone, `GET /cluster/slots/N`, also what is behind a key.
 package struct HTTPSlotsRequest: Equatable, Sendable {
     package static let path = "/cluster/slots/"
     package static let cutsPath: String = "/cluster/cuts"
@@ -12,26 +12,21 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
     package let slots: ClosedRange<Int>
     /// Of one slot: behind which key; nil: from the first on.
     package let after: [UInt8]?
-    /// Of one slot: what was written since, in place of a page.
-    package let since: Version?
     /// Of each slot the version at which who asks has it; empty: all of them are wanted whole.
     package let known: [Version]
     /// The number of the `Cut` to read at. The request also says that the slots before its first are done.
     package let cut: UInt64?
 
-    package init(slots: ClosedRange<Int>, after: [UInt8]? = nil, since: Version? = nil, known: [Version] = [], cut: UInt64? = nil)
-    {
+    package init(slots: ClosedRange<Int>, after: [UInt8]? = nil, known: [Version] = [], cut: UInt64? = nil) {
         self.cut = cut
         self.slots = slots
         self.after = after
-        self.since = since
         self.known = known
     }
 
     /// What is asked of one of them.
     package func query(of slot: Int) -> SlotQuery {
         let cut: Cut? = cut.map { Cut(number: $0, slotsDone: slots.lowerBound) }
-        if let since { return .changes(since: since, cut: cut) }
         // Of many at a time each is small: so neither a node nor its client ever has much of a ring in its memory.
         return .page(
             after: after, known: known.isEmpty ? nil : known[slot - slots.lowerBound], takesLarge: slots.count == 1, cut: cut)
@@ -45,22 +40,18 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
         guard let first = ends[0], let last = ends[ends.count - 1], first <= last else {
             throw HTTPFault(.badRequest, "slots are two numbers from 0 to \(Slot.count - 1), as in \(Self.path)0-99, or one")
         }
-        let query = try HTTPQuery(target, known: ["after", "since", "known", "cut"])
+        let query = try HTTPQuery(target, known: ["after", "known", "cut"])
         let after = query["after"]
         guard after.map({ $0.count <= Limits.nameBytesMax }) ?? true else {
             throw HTTPFault(.badRequest, "after must be a key")
         }
-        let since = try query.text("since").map(Self.version)
         let known = try query.text("known").map(Self.versions) ?? []
-        guard after == nil && since == nil || first == last && (after == nil || since == nil) else {
-            throw HTTPFault(.badRequest, "after and since each stand alone, and go with one slot")
-        }
-        guard known.isEmpty || known.count == last - first + 1 && known.count <= Self.knownMax && since == nil else {
-            throw HTTPFault(
-                .badRequest, "known is a version for each slot, at most \(Self.knownMax), with commas; it does not go with since")
+        guard after == nil || first == last else { throw HTTPFault(.badRequest, "after goes with one slot") }
+        guard known.isEmpty || known.count == last - first + 1 && known.count <= Self.knownMax else {
+            throw HTTPFault(.badRequest, "known is a version for each slot, at most \(Self.knownMax), with commas")
         }
         let cut: UInt64 = try query.integer("cut", or: 0)
-        self.init(slots: first...last, after: after, since: since, known: known, cut: cut == 0 ? nil : cut)
+        self.init(slots: first...last, after: after, known: known, cut: cut == 0 ? nil : cut)
     }
 
     private static func version(_ text: String) throws(HTTPFault) -> Version {
@@ -84,10 +75,6 @@ package struct HTTPSlotsRequest: Equatable, Sendable {
         if let after {
             add("after")
             PercentText.append(after, to: &target)
-        }
-        if let since {
-            add("since")
-            target += since.description.utf8
         }
         if !known.isEmpty {
             add("known")

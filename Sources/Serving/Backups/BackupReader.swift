@@ -5,13 +5,10 @@ import TorcStore
 
 /// Reads a slot for a backup, one `SlotPiece` at a time.
 ///
-/// A page has at least one entry, and otherwise at most `chunkBytesMax`. The log since the first page is kept as long as it fits
-/// the backlog. Replaying it brings all pages to the same version, however long the reads took.
+/// A page has at least one entry, and otherwise at most `chunkBytesMax`. All pages at one cut are of the same version.
 final class BackupReader: ServingPart {
     /// The most table runs to scan for a page that skips known or flushed entries.
     private static let runsMax = 4
-    /// The cost of visiting a log entry, apart from its keys and values.
-    private static let stepBytes = 16
 
     /// - Returns: nil if the store failed.
     func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, in slot: Slot, at cut: Cut?) -> SlotAnswer? {
@@ -39,7 +36,6 @@ final class BackupReader: ServingPart {
             if !takesLarge, piece.entries.payloadBytes > Limits.piecePayloadMax {
                 piece = SlotPiece(slot: slot, kind: .first, isLast: false, version: version)
             }
-            if key != nil || !piece.isLast { keepLog(of: replica) }
             return .piece(piece)
         }
     }
@@ -107,53 +103,5 @@ final class BackupReader: ServingPart {
             if entries.bytes.count >= settings.chunkBytesMax { break }
         }
         return (entries, kept, false)
-    }
-
-    private func keepLog(of replica: Replica) {
-        replica.keptUntil = max(replica.keptUntil, now + Supplier.pin)
-    }
-
-    /// The current values of the keys written since `version`, as many as fit in a piece.
-    /// - Returns: nil if the store failed.
-    func changes(since version: Version, in slot: Slot, at cut: Cut?) -> SlotAnswer? {
-        let replica: Replica = replica(slot)
-        guard let state = backupCuts.state(of: slot, at: cut) else { return .piece(nil) }
-        // A snapshot may be older than the log.
-        if version == state.version {
-            return .piece(SlotPiece(slot: slot, kind: .changes, isLast: true, version: version))
-        }
-        guard version < state.version, replica.log.reaches(version) else { return .piece(nil) }
-        // The log does not name the keys of a flush until they are removed.
-        guard state.flushes.allSatisfy({ $0.version <= version }) else { return .piece(nil) }
-        var reached = version
-        var keys = Set<[UInt8]>()
-        var removed: [[UInt8]] = []
-        var entries = EntryRun()
-        var bytes = 0
-        let end = replica.log.count - replica.log.count(after: state.version)
-        for index in (replica.log.count - replica.log.count(after: version))..<end {
-            guard bytes < settings.chunkBytesMax else { break }
-            let version = replica.log[index].version
-            bytes += Self.stepBytes
-            replica.log[index].forEachKey(of: replica.shard) { name, changed in
-                guard changed == slot, SlotPiece.carries(name, in: slot), case let key = Array(name), !keys.contains(key) else {
-                    return
-                }
-                let current: () -> Entry? = { self.keyspace.tableEntry(key, in: slot) }
-                let entry: Entry? = if let snapshot = state.snapshot { snapshot.entry(key, orElse: current) } else { current() }
-                // A key that was overwritten is sent with the later write, so a piece exceeds its limit by about one write at
-                // most.
-                guard entry.map({ $0.version <= version }) ?? true else { return }
-                keys.insert(key)
-                if let entry { entries.append(KeyedEntry(key: key, entry: entry)) } else { removed.append(key) }
-                bytes += 32 + key.count + (entry?.value.count ?? 0)
-            }
-            reached = replica.log[index].version
-        }
-        guard failure == nil else { return nil }
-        let isLast = reached == state.version
-        if !isLast { keepLog(of: replica) }
-        return .piece(
-            SlotPiece(slot: slot, kind: .changes, isLast: isLast, version: reached, removed: removed, entries: entries))
     }
 }

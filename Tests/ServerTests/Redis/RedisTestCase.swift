@@ -60,7 +60,7 @@ class RedisTestCase: ClientsTestCase {
             for (slot, keys) in table where !keys.isEmpty { filled.insert(slot) }
             return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
-        case .query(.page), .query(.changes), .query(.openCut), .query(.closeCut), .lock, .crossSlot, .mirror:
+        case .query(.page),  .query(.openCut), .query(.closeCut), .lock, .crossSlot, .mirror:
             return .unavailable("node \(clients.node) does not know this question")
         // The table holds no flush markers.
         case .procedure(let procedure) where procedure.commands.first?[0] == Array("flushdb".utf8):

@@ -146,8 +146,6 @@ package final class ReadPath: ServingPart {
         case .emptySlots: return .slots(SlotSet().words)
         case .page(let after, let known, let takesLarge, let cut):
             return backupReader.page(after: after, known: known, takesLarge: takesLarge, in: slot, at: cut)
-        case .changes(let version, let cut):
-            return backupReader.changes(since: version, in: slot, at: cut)
         case .openCut: return .count(backupCuts.openCut())
         case .closeCut(let number): return .count(number)
         }

@@ -23,7 +23,7 @@ final class BackupWorkload: SideWorkload {
         (beganAt, content) = (world.now, [:])
         transaction = world.crossSlot?.beginBackup()
         ask(.openCut, in: slots[0], pause: .milliseconds(100)) { [unowned self] in
-            guard case .count(let number) = $0, number > 0 else { return start() }
+            guard case .count(let number) = $0 else { return start() }
             cut = Cut(number: number)
             read(slots[...])
         }
@@ -44,24 +44,19 @@ final class BackupWorkload: SideWorkload {
         content[slot] = [:]
         ask(.page(after: nil, cut: cut), in: slot, pause: .milliseconds(400)) { [unowned self] in
             guard case .piece(let piece?) = $0 else { return start() }
-            goOn(after: piece, since: piece.version, rest)
+            goOn(after: piece, rest)
         }
     }
 
-    /// - Parameter first: the version of the slot's first page.
-    private func goOn(after piece: SlotPiece, since first: Version, _ rest: ArraySlice<Slot>) {
-        for name in piece.removed { content[piece.slot]?[name] = nil }
+    private func goOn(after piece: SlotPiece, _ rest: ArraySlice<Slot>) {
         for item in piece.entries.entries { content[piece.slot]?[item.key] = item.entry }
-        guard !piece.isLast || piece.kind == .next else {
+        guard !piece.isLast else {
             check(piece.slot, at: piece.version)
             return read(rest.dropFirst())
         }
-        let query: SlotQuery =
-            piece.kind == .changes || piece.isLast
-            ? .changes(since: piece.kind == .changes ? piece.version : first, cut: cut) : .page(after: piece.end, cut: cut)
-        ask(query, in: piece.slot, pause: .milliseconds(10)) { [unowned self] in
-            guard case .piece(let next?) = $0 else { return read(rest) }
-            goOn(after: next, since: first, rest)
+        ask(.page(after: piece.end, cut: cut), in: piece.slot, pause: .milliseconds(10)) { [unowned self] in
+            guard case .piece(let next?) = $0 else { return start() }
+            goOn(after: next, rest)
         }
     }
 

@@ -15,13 +15,17 @@ final class SlotPieceTests: XCTestCase {
     private var slot: Slot { Slot(key: key) }
     private func tagged(_ number: Int) -> [UInt8] { [UInt8(ascii: "{")] + key + Array("}\(100 + number)".utf8) }
 
-    private func begin(_ count: Int, backlog: Int? = nil) {
+    private func begin(_ count: Int) {
         nodes = TestNodes()
-        _ = nodes.makeRing(count) { if let backlog { $0.replication.backlogBytesMax = backlog } }
+        _ = nodes.makeRing(count)
         nodes.run(for: .seconds(3))
     }
 
     private var asked: TestHost { nodes.hosts.first { $0.isRunning } ?? nodes.hosts[0] }
+
+    private func openCut() -> Cut? {
+        if case .answer(.count(let number))? = nodes.ask(asked, .query(.openCut), key) { Cut(number: number) } else { nil }
+    }
 
     private func ask(_ query: SlotQuery) throws -> SlotPiece? {
         guard case .answer(.piece(let piece))? = nodes.ask(asked, .query(query), key) else {
@@ -43,7 +47,6 @@ final class SlotPieceTests: XCTestCase {
 
     private func apply(_ piece: SlotPiece, to copy: inout [[UInt8]: Entry]) {
         if piece.kind == .first || piece.kind == .firstNewer { copy = [:] }
-        for key in piece.removed { copy[key] = nil }
         for item in piece.entries.entries { copy[item.key] = item.entry }
     }
 
@@ -54,7 +57,6 @@ final class SlotPieceTests: XCTestCase {
         write(.set(value: [1], ttlMilliseconds: nil), keys[0])
         let before = try XCTUnwrap(try ask(.page(after: []))).version
         writeTogether(1, keys + (0..<50).map { Space.replies.name(of: [$0], in: slot) })
-        XCTAssertEqual(try ask(.changes(since: before)).map { Set($0.entries.entries.map(\.key)) }, Set(keys))
         for known in [nil, before] {
             var pages = [try XCTUnwrap(try ask(.page(after: nil, known: known)))]
             while let last = pages.last, !last.isLast, pages.count < 10 {
@@ -70,73 +72,45 @@ final class SlotPieceTests: XCTestCase {
         let keys = (0..<20).map(tagged)
         writeTogether(0, keys)
         var copy: [[UInt8]: Entry] = [:]
-        var page = try XCTUnwrap(try ask(.page(after: nil)))
-        var version = page.version
+        let cut = try XCTUnwrap(openCut())
+        var page = try XCTUnwrap(try ask(.page(after: nil, cut: cut)))
         apply(page, to: &copy)
         var pages = 1
         while !page.isLast {
             writeTogether(UInt8(pages), keys)
             write(.set(value: [1], ttlMilliseconds: nil), tagged(30 + pages))
             if pages > 1 { write(.delete, tagged(29 + pages)) }
-            page = try XCTUnwrap(try ask(.page(after: page.end)))
+            page = try XCTUnwrap(try ask(.page(after: page.end, cut: cut)))
             apply(page, to: &copy)
             pages += 1
         }
         XCTAssertGreaterThan(pages, 2, "one page has all: this tests nothing")
-        XCTAssertGreaterThan(Set(keys.map { copy[$0]?.version }).count, 1, "nothing was written meanwhile: this tests nothing")
-        var changes: SlotPiece
-        repeat {
-            changes = try XCTUnwrap(try ask(.changes(since: version)))
-            apply(changes, to: &copy)
-            version = changes.version
-        } while !changes.isLast
-        XCTAssertEqual(Set(keys.map { copy[$0]?.version }).count, 1, "what one step wrote is there whole or not at all")
-        XCTAssertEqual(Set(copy.keys), Set(keys + [tagged(29 + pages)]))
-        for (key, entry) in copy { XCTAssertEqual(nodes.ask(nodes.hosts[0], .get, key), .found(entry)) }
+        XCTAssertEqual(Set(copy.keys), Set(keys))
+        XCTAssertEqual(Set(copy.values.map { $0.value[0] }), [0])
     }
 
-    func test_pagesAndChanges_ofThree_areTheSlotOfOneMoment() throws { try checkCopy(of: 3) }
+    func test_pagesAtACut_ofThree_areTheSlotOfOneMoment() throws { try checkCopy(of: 3) }
 
-    func test_pagesAndChanges_ofALoneNode_areTheSlotOfOneMoment() throws { try checkCopy(of: 1) }
+    func test_pagesAtACut_ofALoneNode_areTheSlotOfOneMoment() throws { try checkCopy(of: 1) }
 
-    func test_changes_sinceWhatIsForgotten_areNone() throws {
-        begin(3)
-        writeTogether(0, (0..<20).map(tagged))
-        let page = try XCTUnwrap(try ask(.page(after: nil)))
-        XCTAssertFalse(page.isLast)
-        write(.delete, tagged(1))
-        nodes.run(for: .seconds(8))
-        for number in 2..<5 {
-            write(.delete, tagged(number))
-            nodes.run(for: .seconds(1))
-        }
-        XCTAssertNil(try ask(.changes(since: page.version)))
-        XCTAssertNil(try ask(.changes(since: Version(epoch: 90, sequence: 1))), "that has not been yet")
-    }
 
-    /// All that was written, with what is on the way: the slot as it is now, and its version.
+    /// The slot as it is now, and its version.
     private func copyAll(known: Version? = nil, meanwhile: () -> Void = {}) throws -> (
         copy: [[UInt8]: Entry], marks: Set<UInt64>, version: Version, kinds: [SlotPiece.Kind]
     ) {
         var copy: [[UInt8]: Entry] = [:]
-        var page = try XCTUnwrap(try ask(.page(after: nil, known: known)))
+        let cut = try XCTUnwrap(openCut())
+        var page = try XCTUnwrap(try ask(.page(after: nil, known: known, cut: cut)))
         var (marks, kinds) = (page.kept.marks, [page.kind])
         apply(page, to: &copy)
-        guard !page.isLast else { return (copy, Set(marks), page.version, kinds) }
-        var version = page.version
         while !page.isLast {
             meanwhile()
-            page = try XCTUnwrap(try ask(.page(after: page.end, known: page.kind.isNewer ? known : nil)))
+            page = try XCTUnwrap(try ask(.page(after: page.end, known: page.kind.isNewer ? known : nil, cut: cut)))
             marks += page.kept.marks
             kinds.append(page.kind)
             apply(page, to: &copy)
         }
-        while true {
-            let changes = try XCTUnwrap(try ask(.changes(since: version)))
-            apply(changes, to: &copy)
-            version = changes.version
-            if changes.isLast { return (copy, Set(marks), version, kinds) }
-        }
+        return (copy, Set(marks), page.version, kinds)
     }
 
     /// Who has the slot as it was gets what is new, and can tell from the marks what is there no more.
@@ -147,13 +121,14 @@ final class SlotPieceTests: XCTestCase {
         writeTogether(0, Array(keys[40...]))
         let old = try copyAll()
         XCTAssertEqual(old.copy.count, 80)
-        let same = try XCTUnwrap(try ask(.page(after: nil, known: old.version)))
-        XCTAssertEqual(same, SlotPiece(slot: slot, kind: .same, isLast: true, version: old.version))
+        let same = try XCTUnwrap(try ask(.page(after: nil, known: XCTUnwrap(ask(.page(after: nil))).version)))
+        XCTAssertEqual(same, SlotPiece(slot: slot, kind: .same, isLast: true, version: same.version))
 
         writeTogether(1, Array(keys[3..<6]))
         for key in keys[10..<13] { write(.delete, key) }
         // Gone and back: what was there is not there any more.
         write(.set(value: [9], ttlMilliseconds: nil), keys[10])
+        let expected = try copyAll().copy
         var steps = 0
         let new = try copyAll(known: old.version) { [self] in
             steps += 1
@@ -162,13 +137,10 @@ final class SlotPieceTests: XCTestCase {
         }
         XCTAssertTrue(new.kinds.count > 1 && new.kinds.allSatisfy(\.isNewer), "\(new.kinds)")
         XCTAssertLessThan(new.copy.count, 20, "what is known came once more")
-        let changed = Set(keys[21...20 + steps])
-        var whole = old.copy.filter {
-            new.marks.contains(KeptEntries.mark(of: $0.key, $0.value.version)) && !changed.contains($0.key)
-        }
+        var whole = old.copy.filter { new.marks.contains(KeptEntries.mark(of: $0.key, $0.value.version)) }
         whole.merge(new.copy) { $1 }
-        XCTAssertEqual(whole, try copyAll().copy)
-        XCTAssertEqual(whole.count, 78 - steps)
+        XCTAssertEqual(whole, expected)
+        XCTAssertEqual(whole.count, 78)
     }
 
     /// Whoever leads the slot by then.
@@ -224,17 +196,6 @@ final class SlotPieceTests: XCTestCase {
         ] { XCTAssertEqual(replica.descends(from: from), isThere, "\(from)") }
     }
 
-    /// The log that somebody outside may need does not grow beyond the backlog.
-    func test_changes_beyondTheBacklog_areForgotten() throws {
-        begin(3, backlog: 300_000)
-        writeTogether(0, (0..<20).map(tagged))
-        let page = try XCTUnwrap(try ask(.page(after: nil)))
-        XCTAssertFalse(page.isLast)
-        write(.delete, tagged(1))
-        XCTAssertNotNil(try ask(.changes(since: page.version)), "there was room")
-        for number in 0..<20 { writeTogether(1, [tagged(number)]) }
-        XCTAssertNil(try ask(.changes(since: page.version)))
-    }
 
     func test_page_withALargeValue_isForWhoAsksForItAlone() throws {
         begin(3)

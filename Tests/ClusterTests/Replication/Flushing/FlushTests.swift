@@ -133,10 +133,9 @@ final class FlushTests: XCTestCase {
         XCTAssertEqual(ring.run("keys *", in: DatabaseRing.two), "*1 z")
     }
 
-    func test_backup_hasNoFlushedKey_andBeginsAnewIfItMetTheFlush() throws {
+    func test_backup_hasNoFlushedKey() throws {
         let before = try XCTUnwrap(piece(.page(after: nil))).version
         ring.run("flushdb; set z 1")
-        XCTAssertEqual(ring.ask(.query(.changes(since: before))), .answer(.piece(nil)))
         for known in [nil, before] {
             var (live, kept, page) = ([[UInt8]](), 0, try XCTUnwrap(piece(.page(after: nil, known: known))))
             while true {
