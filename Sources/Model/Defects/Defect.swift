@@ -205,6 +205,7 @@ package enum Defect: String, CaseIterable, Sendable {
     // The order of a connection
     case passOpenRequests = "pass-open-requests"
     case trustScripts = "trust-scripts"
+    case passOpenBundles = "pass-open-bundles"
     case writePastOpenReads = "write-past-open-reads"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"

@@ -65,6 +65,7 @@ final class StrictOrder: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         guard let bundle = scan?.bundle else { return }
+        gate.onBundleSent()
         let since: UInt64 = conversation.clients.loop.now
         let token: ClientToken = ClientToken(place: conversation.place, sequence: conversation.answers.append(.bundle))
         conversation.clients.submit(bundle, mayShare: gate.isBundlingWell, token: token.rawValue)

@@ -18,6 +18,7 @@ package struct OrderGate {
     package private(set) var openSlot: Slot?
     /// Halved when a bundle is declined, until the command that needs the general route is alone.
     private var unitsMax: Int = OrderGate.unitsLimit
+    private var hasOpenBundle: Bool = false
     #if DEFECTS
         package var defect: Defect?
     #endif
@@ -32,6 +33,7 @@ package struct OrderGate {
     ///   - isScript: a script shows only by running whether it keeps to that slot.
     ///   - mayBundle: whether commands that could go with it have arrived.
     package mutating func admit(to slot: Slot?, isScript: Bool, hasOpenRequests: Bool, mayBundle: Bool) -> Verdict {
+        guard !hasOpenBundle || has(.passOpenBundles) else { return .wait }
         let slot: Slot? = isScript && !has(.trustScripts) ? nil : slot
         guard !hasOpenRequests else { return slot != nil && (slot == openSlot || has(.passOpenRequests)) ? .send : .wait }
         openSlot = slot
@@ -43,8 +45,12 @@ package struct OrderGate {
         return .bundle(unitsMax: unitsMax)
     }
 
+    /// Its commands stay in the input until it has ended, and must not be taken up again.
+    package mutating func onBundleSent() { hasOpenBundle = true }
+
     /// - Parameter isDeclined: true if nothing was done, because one of its commands needs the general route.
     package mutating func onBundleEnded(unitCount: Int, isDeclined: Bool) {
+        hasOpenBundle = false
         unitsMax = isDeclined ? unitCount / 2 : min(2 * unitsMax, Self.unitsLimit)
     }
 

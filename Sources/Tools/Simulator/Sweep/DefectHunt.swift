@@ -26,7 +26,7 @@ package struct DefectHunt: Sendable {
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
-        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites,
+        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .passOpenBundles,
     ]
 
     package let defect: Defect

@@ -106,6 +106,7 @@ final class PipelineWorkload: SideWorkload {
         )
         all.isWrite = units.contains { commands[$0].step.procedure.isWrite }
         guard let bundle = CommandBundle(all) else { return world.fail(.serializable, "a pipeline makes no bundle") }
+        gate.onBundleSent()
         clients.send(atOnceTo: node) { [mayShare = gate.isBundlingWell] coordinator, token in
             coordinator.submit(bundle, mayShare: mayShare, token: token)
         } hear: { [unowned self] outcome in
