@@ -57,8 +57,6 @@ package enum Limits {
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024
     /// Writes of one batch.
     package static let batchWritesMax = 4_096
-    /// The most keys that an MSET or DEL outside MULTI changes atomically.
-    package static let atomicKeysMax: Int = 100_000
     /// Keys and values of one batch together.
     package static let batchBytesMax = procedureBytesMax
     /// A value in an answer that is remembered with its request id; of a longer one the version is.

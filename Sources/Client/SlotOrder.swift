@@ -13,8 +13,6 @@ struct SlotOrder {
 
     private var lanes: [Slot: Lane] = [:]
 
-    var isEmpty: Bool { lanes.isEmpty }
-
     /// - Parameter way: the connection that it is to take.
     /// - Returns: whether it may go now, and is counted; else it is kept here.
     mutating func admit(_ exchange: Exchange, of slot: Slot, to way: ObjectIdentifier) -> Bool {

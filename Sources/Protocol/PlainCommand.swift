@@ -33,9 +33,6 @@ package protocol PlainCommandReader {
 
     /// The bytes that the ranges of a plain command refer to, until more are appended.
     func withBytes<R>(_ body: (UnsafeRawBufferPointer) throws -> R) rethrows -> R
-
-    /// Takes all up to the end of the command.
-    mutating func skip(_ command: PlainCommand)
 }
 
 extension PlainCommandReader {

@@ -49,7 +49,6 @@ extension RedisConversation {
         case .logIn(let call): logIn(call)
         case .data(let info, let slot): send(command, info, to: slot)
         case .crossSlot(let info, let slot): send(command, info, acrossSlotsFrom: slot)
-        case .split(let split): sendAtomically(split)
         case .node(.publish(let kind)) where !mayPublish: awaitPublishing { [unowned self] in _ = take(.publish(kind), command) }
         case .procedure(let call) where call.transaction?.publishes == true && !maySend(publishing: call):
             awaitPublishing { [unowned self] in carryOut(call) }

@@ -22,7 +22,7 @@ extension RedisSession.Step {
     /// Whether the command may change something beyond its connection, so that it must not be repeated.
     var isWork: Bool {
         switch self {
-        case .data, .crossSlot, .split, .procedure, .script: true
+        case .data, .crossSlot, .procedure, .script: true
         case .node(let kind): !kind.isSetup
         case .answered, .closing, .reset, .denied, .logIn, .watch, .wait: false
         }

@@ -60,8 +60,6 @@ extension PartAccess {
     var heldKeyRules: HeldKeyRules { service.heldKeyRules }
     var lockDrain: LockDrain { service.lockDrain }
     var parking: Parking { service.parking }
-    var busyNotices: BusyNotices { service.busyNotices }
-    var requestRuns: RequestRuns { service.requestRuns }
     var responder: Responder { service.responder }
     var readPath: ReadPath { service.readPath }
     var writePath: WritePath { service.writePath }

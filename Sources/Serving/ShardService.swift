@@ -122,15 +122,7 @@ package final class ShardService {
     package var latestCut: UInt64 { backupCuts.latestCut }
 
     /// What STATUS shows of this node.
-    package func status() -> NodeStatus {
-        var walk: StatusWalk = replicator.reporter.beginStatusWalk()
-        replicator.reporter.advance(&walk, slotsMax: Slot.count)
-        return status(after: walk)
-    }
-
-    package func status(after walk: StatusWalk) -> NodeStatus {
-        replicator.reporter.status(after: walk, keysLed: keyQueries.keysLed().keys)
-    }
+    package func status() -> NodeStatus { replicator.reporter.status(keysLed: keyQueries.keysLed().keys) }
 
     /// The queues that are over their limits, and the cached values that disagree with a recount. The simulator checks them.
     package var exceededBounds: [Bound] {

@@ -87,17 +87,8 @@ package final class DataFolder {
         }
         var next = record
         next.ring = ring
-        // A crash may have come between `rememberAutomaticSharding` and the store's next batch.
-        if record.layout != .auto { next.layout = layout }
+        next.layout = layout
         next.incarnation = incarnation
-        try save(next)
-    }
-
-    /// Keeps earlier programs out of the folder of a ring that has turned to `sharding=auto`; durable when it returns.
-    package func rememberAutomaticSharding() throws(DataFolderError) {
-        guard record.ring != nil, record.layout != .auto else { return }
-        var next: DataFolderRecord = record
-        next.layout = .auto
         try save(next)
     }
 

@@ -13,11 +13,6 @@ import TorcModel
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
     static let format = 18
-    /// Format 9 with database 0 in one slot: the first that has the line `db0`, and the only one that must.
-    static let singleFormat: Int = 10
-    /// Format 11 in a ring whose configurations and log entries name slots: the first that has the line
-    /// `sharding`, and the only one that must.
-    static let oneShardFormat: Int = 12
     /// Those from here on are read too (`DiskStore.format`).
     static let oldestFormat = 3
     static let bytesMax = 4_096
@@ -59,13 +54,12 @@ struct DataFolderRecord: Equatable, Sendable {
             guard let value = values.removeValue(forKey: name) else { throw .damaged("no \(name)") }
             return value
         }
-        let format: Int = Int(try take("format")) ?? 0
-        if format == Self.singleFormat || format > Self.singleFormat && values["db0"] != nil {
-            guard try take("db0") == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
+        _ = try take("format")
+        if let choice = values.removeValue(forKey: "db0") {
+            guard choice == DatabaseLayout.single.rawValue else { throw .damaged("bad db0") }
             layout = .single
         }
-        if format == Self.oneShardFormat || format > Self.oneShardFormat && values["sharding"] != nil {
-            let sharding: String = try take("sharding")
+        if let sharding = values.removeValue(forKey: "sharding") {
             guard let named = DatabaseLayout.allCases.first(where: { $0.sharding == sharding }), layout == .sharded else {
                 throw .damaged("bad sharding")
             }

@@ -19,8 +19,6 @@ package struct IOError: Error, Hashable, Sendable {
         self.text = text
     }
 
-    init(_ code: uv_errno_t, _ context: String? = nil) { self.init(code.rawValue, context) }
-
     /// Throws what a libuv call returned, if it is an error.
     static func check(_ code: Int32, _ context: @autoclosure () -> String? = nil) throws(IOError) {
         if code < 0 { throw IOError(code, context()) }

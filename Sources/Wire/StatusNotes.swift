@@ -18,16 +18,16 @@ package struct StatusNotes: Equatable, Sendable {
     package var warnings: [String]
     /// The program's version, then `+` and its commit if that is known: `0.2.0+1a2b3c4`.
     package var version: String?
+    package var databases: [DatabaseFigures]
 
-    package init(figures: [Figure] = [], warnings: [String] = [], version: String? = nil) {
-        self.figures = figures
-        self.warnings = warnings
-        self.version = version
+    package init(figures: [Figure] = [], warnings: [String] = [], version: String? = nil, databases: [DatabaseFigures] = []) {
+        (self.figures, self.warnings, self.version, self.databases) = (figures, warnings, version, databases)
     }
 
     package static func + (one: StatusNotes, other: StatusNotes) -> StatusNotes {
         StatusNotes(
-            figures: one.figures + other.figures, warnings: one.warnings + other.warnings, version: one.version ?? other.version)
+            figures: one.figures + other.figures, warnings: one.warnings + other.warnings, version: one.version ?? other.version,
+            databases: one.databases + other.databases)
     }
 }
 
@@ -45,6 +45,7 @@ extension StatusNotes: WireFormat {
         writer.write(UInt32(warnings.count))
         for warning in warnings { writer.write(warning) }
         writer.write(version ?? "")
+        writer.write(databases)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -58,5 +59,6 @@ extension StatusNotes: WireFormat {
         }
         let text: String = try reader.readString(max: Self.versionBytesMax)
         version = text.isEmpty ? nil : text
+        databases = try reader.readArray(elementBytesMin: 41)
     }
 }

@@ -17,7 +17,6 @@ final class TestSink: RequestTaker, NodeDesk {
 
     private(set) var submissions = 0
     private(set) var statusRequests: [UInt64] = []
-    private(set) var keyCountRequests: [UInt64] = []
     var pending: [Submission] = []
     /// In place of `pending`: answers at once.
     var answerAtOnce: ((Submission) -> Outcome)?
@@ -122,8 +121,6 @@ final class TestSink: RequestTaker, NodeDesk {
         }
     }
 
-    func requestKeyCount(token: UInt64) { keyCountRequests.append(token) }
-
     /// Which slot is answered; nil: that there are no keys.
     var slotOfDrawnNode: () -> Slot? = { nil }
 
@@ -131,8 +128,6 @@ final class TestSink: RequestTaker, NodeDesk {
         let number = slotOfDrawnNode()?.index ?? Slot.count
         clients.complete(token, with: .answer(.count(UInt64(number))), servedBy: server)
     }
-
-    func takeKeyCountRequest() -> UInt64? { keyCountRequests.isEmpty ? nil : keyCountRequests.removeFirst() }
 
     /// What operators asked for.
     private(set) var orders: [(text: String, token: UInt64)] = []

@@ -25,6 +25,7 @@ package final class DictionaryView: SlotView {
         self.read = read
         defer { self.read = { _ in nil } }
         draft.begin(version, in: slot, at: now)
+        if procedure.spansSlots { draft.setSlots(SlotSet().complement, spansRing: true) }
         do {
             let reply = try runner.run(procedure, on: self)
             guard procedure.isWrite else { return .answer(.reply(reply)) }

@@ -27,10 +27,6 @@ package struct ErrorTally: Sendable {
         }
     }
 
-    package mutating func merge(_ other: ErrorTally) {
-        for kind in other.kinds { add(kind.text, times: kind.count) }
-    }
-
     private mutating func addToRest(_ text: String, _ times: Int) {
         if let index = kinds.firstIndex(where: { $0.name == "others" }) {
             kinds[index].count += times

@@ -37,12 +37,6 @@ struct Router {
         }
     }
 
-    /// The index in `primaries` that leads a key; nil: one that gets no connections.
-    func primary(of verb: Verb, _ key: UInt64) -> Int? {
-        let owner = owners[slots.slot(of: verb, key)]
-        return owner == Router.none ? nil : Int(owner)
-    }
-
     /// The next key for a connection.
     /// - Parameter connection: its number, from 0 on.
     mutating func key(of verb: Verb, on connection: Int, _ random: inout Random) -> UInt64 {

@@ -35,7 +35,5 @@ struct TemplateText {
         return all
     }
 
-    var count: Int { text.count }
-
     func template() -> RequestTemplate { RequestTemplate(text, key: keyForm, at: keyAt, value: value) }
 }

@@ -29,8 +29,6 @@ package struct Access: Sendable {
         password = options.user == nil && options.password == nil ? nil : Password(text: options.password ?? "")
     }
 
-    package var usesTLS: Bool { tls != nil }
-
     /// With TLS, nothing that is written leaves before the server has proved its name.
     /// - Parameter host: that `address` was looked up by.
     package func connect(_ loop: Loop, to address: SocketAddress, of host: String, timeout: Duration) -> Stream {

@@ -94,7 +94,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// The ring whose records are awaited, while there is a link. (A new link may take the place of the only one.)
     var joiningRing: RingID?
     var nextReadinessCheck = Instant.zero
-    var statusRounds: StatusRounds = StatusRounds()
+    var statusTakers: [(NodeStatus) -> Void] = []
     /// Produces this node's rows for a command that another node passes on.
     package var answerCommand: (CommandQuestion) -> [ReplyRow] = { _ in [] }
     /// False while status rounds, surveys and users are all idle.
@@ -301,7 +301,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
         if wantsEndOfTurn && replicatedUsers.areJustSaved || router.isAnyDue { return now }
-        return statusRounds.areOver ? coordinator.nextTurnAt : now
+        return statusTakers.isEmpty ? coordinator.nextTurnAt : now
     }
 
     /// Closes the turn. What the host was given to send in it is complete now.
@@ -330,10 +330,10 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     }
 
     private func endTurnOfParts() {
-        answerStatus()
+        if !statusTakers.isEmpty, case let status = status() { for take in exchange(&statusTakers, with: []) { take(status) } }
         surveys.endTurn()
         replicatedUsers.endTurn()
-        wantsEndOfTurn = !(statusRounds.areOver && surveys.isIdle && replicatedUsers.isIdle)
+        wantsEndOfTurn = !(statusTakers.isEmpty && surveys.isIdle && replicatedUsers.isIdle)
     }
 
     /// Has the table of targets follow the ring.

@@ -97,8 +97,6 @@ struct Node {
         let items: UnsafeRawPointer
         let itemBytes: Int
 
-        @inline(__always) var size: Int { 2 &* count &+ itemBytes }
-
         /// Of one item, in scratch memory.
         @inline(__always)
         static func one(of size: Int, for head: Head, _ write: (UnsafeMutableRawPointer) -> Void) -> Run {

@@ -2,8 +2,6 @@ import TorcModel
 
 /// Answers clients' requests about the node and its ring. Each token is answered once, at once or in a later turn.
 package protocol NodeDesk: AnyObject {
-    /// Asks how many keys the ring has; the answer is a count.
-    func requestKeyCount(token: UInt64)
     /// Draws a node, weighted by the keys that it leads. The answer is a count: the number of one of its slots, or a number
     /// beyond the last slot if the ring has no keys.
     func requestSlotOfDrawnNode(token: UInt64)

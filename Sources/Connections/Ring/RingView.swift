@@ -67,8 +67,7 @@ package protocol RingView: AnyObject {
     var databasesLed: [(database: Database, counts: KeyCounts)] { get }
     /// In milliseconds.
     func averageTTL(of database: Database) -> UInt64
-    /// One slot for each node that leads any.
-    var slotOfEachLeader: [Slot] { get }
+    var slotOfEachShard: [Slot] { get }
     var crossSlotCounts: CrossSlotTransactions.Counts { get }
     var scriptTimeLimit: Duration { get }
     var runningScripts: [(procedure: Procedure, time: Duration)] { get }

@@ -67,7 +67,6 @@ struct EffectSplitter {
         hotPages.append((Array(key.name), hot.prefix(Self.hotPagesMax).map { Array($0.name) }))
     }
 
-    /// The change names no slot, since a shard of one slot takes none.
     private mutating func add(_ entry: DraftEntry) {
         let change: LogEntry.KeyedChange = LogEntry.KeyedChange(
             key: Array(entry.name), change: entry.isThere ? .set(draft.content(of: entry), expiry: entry.expiry) : .delete)

@@ -300,8 +300,6 @@ extension LogEntry.KeyedChange: WireFormat {
 }
 
 extension SlotEpoch: WireFormat {
-    package static let wireBytesMin = 6
-
     package func write(to writer: inout ByteWriter) {
         writer.write(slot)
         writer.write(epoch)

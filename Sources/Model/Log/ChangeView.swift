@@ -7,7 +7,7 @@ package struct ChangeView {
     package var isCollection: Bool = false
     /// True if `value` is a `Patch`.
     package var isPatch: Bool = false
-    /// Nil in a shard of one slot.
+    /// Nil for the shard's first slot, in an entry from a data format before 18.
     package var slot: Slot?
     /// False if the key stays as it is.
     var isChange: Bool = true

@@ -7,9 +7,4 @@ package enum Durability: UInt8, CaseIterable, Sendable {
     case async = 1
 
     package var name: String { self == .quorum ? "quorum" : "async" }
-
-    package init?(name: String) {
-        guard let durability = Self.allCases.first(where: { $0.name == name }) else { return nil }
-        self = durability
-    }
 }

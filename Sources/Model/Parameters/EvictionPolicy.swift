@@ -23,11 +23,6 @@ package enum EvictionPolicy: UInt8, CaseIterable, Sendable {
         }
     }
 
-    package init?(name: String) {
-        guard let policy = Self.allCases.first(where: { $0.name == name }) else { return nil }
-        self = policy
-    }
-
     /// True if only keys with a ttl may be evicted.
     package var isVolatile: Bool { rawValue >= Self.volatileLRU.rawValue }
     package var isLFU: Bool { self == .allKeysLFU || self == .volatileLFU }

@@ -1,14 +1,7 @@
 import TorcBase
 
-/// The scripts of a procedure on the wire. A transaction or pipeline calls a few scripts many times, so a text is written once.
+/// The scripts of a procedure on the wire. A transaction or pipeline calls a few scripts many times, so a text is written once, and then its index.
 extension Procedure {
-    /// Precedes each script. The numbers are on the wire: do not change them.
-    private enum ScriptTag: UInt8 {
-        case text = 0
-        case previous = 1
-        /// The index of an earlier script follows.
-        case reference = 2
-    }
 
     /// An upper bound of what its scripts take in a frame.
     package var scriptBytes: Int {
@@ -37,32 +30,17 @@ extension Procedure {
 
     func writeScripts(to writer: inout ByteWriter) {
         writer.write(UInt32(scripts.count))
-        var index: Int = 0
         forEachScript { script, earlier in
-            switch earlier {
-            case nil:
-                writer.write(ScriptTag.text.rawValue)
-                writer.write(script)
-            case index - 1: writer.write(ScriptTag.previous.rawValue)
-            case let earlier?:
-                writer.write(ScriptTag.reference.rawValue)
-                writer.write(UInt32(earlier))
-            }
-            index += 1
+            writer.write(earlier != nil)
+            if let earlier { writer.write(UInt32(earlier)) } else { writer.write(script) }
         }
     }
 
     mutating func readScripts(from reader: inout ByteReader) throws(DecodeError) {
         for _ in 0..<(try reader.readCount(elementBytesMin: 1)) {
-            switch ScriptTag(rawValue: try reader.readUInt8()) {
-            case .text: scripts.append(try reader.readOptional())
-            case .previous: scripts.append(scripts.last ?? nil)
-            case .reference:
-                let index: Int = Int(try reader.readUInt32())
-                guard index < scripts.count else { throw .invalid("script reference") }
-                scripts.append(scripts[index])
-            case nil: throw .invalid("script")
-            }
+            let earlier: Int? = try reader.readBool() ? Int(try reader.readUInt32()) : nil
+            guard earlier ?? -1 < scripts.count else { throw .invalid("script reference") }
+            if let earlier { scripts.append(scripts[earlier]) } else { scripts.append(try reader.readOptional()) }
         }
     }
 }

@@ -31,7 +31,7 @@ package enum SlotQuery: Equatable, Sendable {
     case closeCut(UInt64)
     /// As `keys`, and so is its answer: the names of a space.
     case names(Space, after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
-    /// Which slots without any key the slot's leader leads. The answer is `slots`; it may leave some out.
+    /// Which slots of the shard have no key. The answer is `slots`; it may leave some out.
     case emptySlots
 
     /// What it says about a running backup.

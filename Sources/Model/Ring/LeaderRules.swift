@@ -14,8 +14,6 @@ package struct LeaderRules: Hashable, Sendable {
 
     package init() {}
 
-    package var isEmpty: Bool { zone.isEmpty && drained.isEmpty }
-
     /// Zones are compared as bytes, as in placement.
     package func prefers(_ record: RingRecord) -> Bool { !zone.isEmpty && record.zone.utf8.elementsEqual(zone.utf8) }
 

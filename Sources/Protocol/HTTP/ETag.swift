@@ -34,6 +34,4 @@ package enum ETag {
             }
         }
     }
-
-    package static func text(_ version: Version) -> String { "\"\(version)\"" }
 }

@@ -201,7 +201,7 @@ package final class CommandInfo: Sendable {
 }
 
 extension RESPCommand {
-    fileprivate func slot(of index: Int) -> Slot? {
+    func slot(of index: Int) -> Slot? {
         var slot: Slot?
         withWord(index) { slot = Slot(key: $0) }
         return slot

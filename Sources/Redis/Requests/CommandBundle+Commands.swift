@@ -6,6 +6,8 @@ extension CommandBundle {
     package typealias Arguments = UnsafeBufferPointer<UnsafeRawBufferPointer>
 
     private static let procedureBytesMax: Int = 32 << 20
+    /// A leader runs its part within one turn.
+    private static let keysMax: Int = 100_000
 
     /// Nil if the procedure needs more than a bundle offers.
     package init?(_ procedure: Procedure) {
@@ -17,7 +19,8 @@ extension CommandBundle {
         var scripts: ArraySlice<Script?> = procedure.scripts[...]
         for command in procedure.commands {
             guard !command.hasLargeWords, commands.size + command.size <= Self.procedureBytesMax,
-                slots.count < Limits.atomicKeysMax, let info = CommandTable.find(command), info.accepts(count: command.count)
+                let info = CommandTable.find(command), info.accepts(count: command.count),
+                slots.count + (info.merge == nil ? 0 : command.count / info.keyStep) <= Self.keysMax
             else { return nil }
             let script: Script? = if case .script = info.kind { scripts.popFirst() ?? nil } else { nil }
             var isAppended: Bool = false

@@ -25,9 +25,6 @@ package struct ProcedureCall: Equatable, Sendable {
     package private(set) var usesOnlyStrings: Bool = true
     /// Nil: it is no transaction.
     package var transaction: QueuedTransaction?
-    /// Set for a transaction whose only command on keys is split among slots. A node without cross-slot transactions
-    /// does what that command does by itself.
-    package private(set) var split: SplitCommand?
 
     /// The indices of the SELECTs that were added where the database changes. The client gets no reply of theirs.
     private var selections: [Int] = []
@@ -44,12 +41,6 @@ package struct ProcedureCall: Equatable, Sendable {
     init(_ transaction: QueuedTransaction, watched: [RedisSession.Watched], maySelect: Bool = false) throws(RedisFault) {
         self.transaction = transaction
         if maySelect, let first = watched.first { (database, selected) = (first.database, first.database) }
-        if watched.isEmpty, !maySelect, transaction.items.count(where: \.runsInSlot) == 1,
-            let only = transaction.items.first(where: \.runsInSlot), only.database == .zero,
-            let split = try? SplitCommand(only.command, only.info, in: .zero), split.spansSlots
-        {
-            self.split = split
-        }
         commands.reserveCapacity(transaction.items.count)
         scripts.reserveCapacity(transaction.items.count)
         for item in transaction.items where item.runsInSlot {

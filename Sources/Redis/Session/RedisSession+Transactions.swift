@@ -23,7 +23,8 @@ extension RedisSession {
             return .answered
         }
         let call: ProcedureCall = try ProcedureCall(queue.transaction, watched: watched, maySelect: !isOfCluster)
-        guard !isOfCluster || !call.spansSlots || call.split != nil else { throw .crossSlot }
+        let isLikeMSET: Bool = watched.isEmpty && call.commands.count == 1 && CommandTable.find(call.commands[0])?.merge != nil
+        guard !isOfCluster || !call.spansSlots || isLikeMSET else { throw .crossSlot }
         if queue.database != database {
             // Later commands are taken up before it is known whether the transaction ran.
             guard watched.isEmpty else { throw RedisFault("ERR a transaction with WATCH cannot change the database") }

@@ -23,7 +23,6 @@ package struct RedisSession: ~Copyable {
         case data(CommandInfo, Slot)
         /// A command on keys of several slots, with the slot of its first key.
         case crossSlot(CommandInfo, Slot)
-        indirect case split(SplitCommand)
         indirect case procedure(ProcedureCall)
         /// EVAL or its kin; nil: it names no key, or keys of several slots.
         case script(CommandInfo, Slot?)
@@ -198,6 +197,7 @@ package struct RedisSession: ~Copyable {
                 return .procedure(try ProcedureCall(command, info, in: database))
             case .node(.databaseSize) where database != .zero, .node(.randomKey) where database != .zero:
                 return .procedure(try ProcedureCall(command, info, in: database))
+            case .node(.databaseSize) where !isOfCluster: return .crossSlot(info, anySlot)
             case .session(let kind): return try take(kind, command, at: now, &writer)
             case .node(let kind): return .node(kind)
             }
@@ -209,7 +209,7 @@ package struct RedisSession: ~Copyable {
     }
 
     private func take(data command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> Step {
-        if hasOneLog, info.mayRelocate || database == .zero && command.count <= Limits.atomicKeysMax {
+        if hasOneLog, info.mayRelocate || database == .zero {
             try info.checkPairs(of: command)
             return .data(info, try reach(of: command, info)?.slot ?? anySlot)
         }
@@ -219,7 +219,6 @@ package struct RedisSession: ~Copyable {
             }
             return .crossSlot(info, relocation.resolved(in: layout).anchor)
         }
-        if let split = try SplitCommand(command, info, in: database) { return .split(split) }
         // If the keys cannot be told, any primary says what is wrong.
         guard let reach = try reach(of: command, info) else { return .data(info, Slot(key: [])) }
         return reach.spansSlots ? .crossSlot(info, reach.slot) : .data(info, reach.slot)
@@ -228,10 +227,10 @@ package struct RedisSession: ~Copyable {
     /// Routes a command that names no key.
     package var anySlot: Slot { database.slot(of: []) }
 
-    /// Cluster clients expect CROSSSLOT.
+    /// Cluster clients expect CROSSSLOT, except of MGET, MSET and the like.
     private func reach(of command: RESPCommand, _ info: CommandInfo) throws(RedisFault) -> CommandInfo.Reach? {
         let reach: CommandInfo.Reach? = try info.reach(of: command, in: database)
-        guard !isOfCluster || reach?.spansSlots != true else { throw .crossSlot }
+        guard !isOfCluster || reach?.spansSlots != true || info.merge != nil else { throw .crossSlot }
         return reach
     }
 

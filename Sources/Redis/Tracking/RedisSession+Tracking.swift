@@ -13,7 +13,6 @@ extension RedisSession {
         guard tracksReads else { return [] }
         switch step {
         case .data(let info, _), .crossSlot(let info, _), .script(let info, _): return info.keysRead(by: command)
-        case .split(let split): return split.info.keysRead(by: command)
         case .procedure(let call): return call.transaction?.items.flatMap { $0.info.keysRead(by: $0.command) } ?? []
         case .answered, .closing, .reset, .denied, .logIn, .watch, .wait, .node: return []
         }

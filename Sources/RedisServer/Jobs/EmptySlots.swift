@@ -2,14 +2,14 @@ import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// Asks each leader which of its slots are empty, so that a job on a sparse database costs by its keys and not by the slots.
+/// Asks each shard which of its slots are empty, so that a job on a sparse database costs by its keys and not by the slots.
 enum EmptySlots {
-    /// - Parameter completion: gets the slots, and the outcome of a leader that did not answer.
+    /// - Parameter completion: gets the slots, and the outcome of a shard that did not answer.
     static func ask(for conversation: RedisConversation, then completion: @escaping (SlotSet, _ failure: Outcome?) -> Void) {
-        var leaders: [Slot] = conversation.redis.ring?.slotOfEachLeader.filter(conversation.walksOver) ?? []
+        var shards: [Slot] = conversation.redis.ring?.slotOfEachShard.filter(conversation.walksOver) ?? []
         var (empty, failure): (SlotSet, Outcome?) = (SlotSet(), nil)
-        RequestWindow.run(size: .max) { [weak conversation] _, done in
-            guard let conversation, let slot = leaders.popLast() else { return false }
+        RequestWindow.run(size: RingWalk.windowMax) { [weak conversation] _, done in
+            guard let conversation, let slot = shards.popLast() else { return false }
             conversation.ask(.query(.emptySlots), slot: slot, at: conversation.levelOfLeader) { outcome in
                 if case .answer(.slots(let words)) = outcome {
                     empty.formUnion(SlotSet(words: words) ?? SlotSet())

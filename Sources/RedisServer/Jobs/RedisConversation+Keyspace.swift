@@ -5,14 +5,6 @@ import TorcRedis
 
 /// Short jobs on the keyspace. Each method must be called within a job, and ends it.
 extension RedisConversation {
-    /// DBSIZE: the sum of the keys that each node leads.
-    func countKeys() {
-        askNode({ $0.requestKeyCount(token: $1) }) { [unowned self] outcome in
-            guard case .answer(.count(let count)) = outcome else { return fail(RedisFault(outcome)) }
-            finish { $0.integer(Int64(clamping: count)) }
-        }
-    }
-
     /// CLUSTER GETKEYSINSLOT, or COUNTKEYSINSLOT if `countMax` is nil.
     func listKeys(in slot: Slot, countMax: Int?, after: [UInt8]? = nil, earlier: [[[UInt8]]] = []) {
         ask(.keys(after: after, countMax: UInt32(min(countMax ?? 0, 10_000))), of: slot) { [unowned self] outcome in

@@ -23,12 +23,7 @@ package final class RedisNode {
     var ring: (any RingView)? { clients.ring }
     unowned let clients: Clients
     /// True if the node answers MOVED for slots that it does not lead, as in Redis Cluster.
-    package var redirects: Bool = false {
-        didSet {
-            hasCrossSlotTransactions = !redirects
-            updateTakesPlain()
-        }
-    }
+    package var redirects: Bool = false { didSet { updateTakesPlain() } }
     /// The order of connections that have not chosen one.
     var pipelineOrder: PipelineOrder = .perKey
     var settings: EffectiveSettings = EffectiveSettings()
@@ -84,8 +79,6 @@ package final class RedisNode {
     /// As `Procedures.isTurnLong`.
     package var isTurnLong: () -> Bool = { false }
     var longProbes: LongProbes = LongProbes()
-    /// False for cluster clients, whose commands on several slots run in parts.
-    var hasCrossSlotTransactions: Bool = true
 
     package init(_ clients: Clients) {
         self.clients = clients
@@ -122,9 +115,8 @@ package final class RedisNode {
         }
         if let taken = try takeForRing(kind, command, of: conversation, &writer) { return taken }
         switch kind {
-        case .databaseSize:
-            guard redirects, let ring else { return .job(ClosureJob { $0.countKeys() }) }
-            writer.integer(Int64(clamping: ring.keysLed.keys))
+        // A cluster client adds up the nodes. Any other DBSIZE is a procedure.
+        case .databaseSize: writer.integer(Int64(clamping: ring?.keysLed.keys ?? 0))
         case .scan: return .job(ScanJob(try ScanRequest(command)))
         case .keys: return .job(KeysJob(command[1]))
         case .randomKey: return .job(ClosureJob { $0.drawKey() })

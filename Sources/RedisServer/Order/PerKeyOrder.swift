@@ -21,7 +21,7 @@ final class PerKeyOrder {
         if info.hasHiddenKeys { conversation.seen?.seeUnknown() }
         // If each push of a pipeline waited for the record before it, there would be one round of syncs for each. So the rest of the
         // pipeline becomes one transaction.
-        if info.handsOver, conversation.mayGather, conversation.redis.hasCrossSlotTransactions {
+        if info.handsOver, conversation.mayGather {
             series.procedure.spansSlots = true
             conversation.gather(into: series) { count, _ in count >= RedisConversation.seriesCountMin }
             series.procedure.spansSlots = series.procedure.commands.count > 1
@@ -50,12 +50,11 @@ final class PerKeyOrder {
 extension RedisConversation.Open {
     fileprivate func mayWrite(outside slot: Slot) -> Bool {
         switch self {
-        case .plainGet, .get, .question: false
+        case .plainGet, .get, .part, .question: false
         case .bundle: true
         case .plainSet(let own, _), .muted(let own): own != slot
         case .command(let own, let place, let isScript):
             own != slot && (isScript || CommandTable.pages[Int(place)].flags.contains("write"))
-        case .part(let open, _): open.reply.split.info.isWrite
         case .procedure(let prepared, let own, _): own != slot && prepared.procedure.isWrite
         case .series(let series): series.slot != slot && series.procedure.isWrite
         }

@@ -12,22 +12,8 @@ final class Barrier: RedisJob {
 ///
 /// Invariant: what is known to use several slots runs alone: after all that was sent before it, and before all that is sent after it.
 extension RedisConversation {
-    /// An MSET or DEL goes whole, so that it is atomic, and with a strict order so does an MGET. A command goes in parts if the ring
-    /// cannot take it whole, or if it would hold its keys for longer than clients wait.
-    func sendAtomically(_ split: SplitCommand) {
-        let slot: Slot = split.parts[0].slot
-        if !split.info.isWrite && !isStrict || split.keyCount > Limits.atomicKeysMax {
-            send(split, in: nil)
-        } else if split.spansSlots, redis.hasCrossSlotTransactions {
-            send(split.command, split.info, acrossSlotsFrom: slot)
-        } else if !split.spansSlots {
-            send(split.command, split.info, to: slot)
-        } else {
-            send(split, in: nil)
-        }
-    }
-
     func send(_ command: RESPCommand, _ info: CommandInfo, acrossSlotsFrom slot: Slot) {
+        if !isStrict, session.muting == .none, let read = SplitRead(command, info) { return send(read) }
         let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
         series.procedure.spansSlots = true
         schedule(series)
@@ -47,7 +33,7 @@ extension RedisConversation {
         if reads.holds(.procedure(prepared.procedure), key: [], in: slot, behind: answers.sequences) { return true }
         // A transaction may SELECT another database.
         if isStrict, slot != order.openSlot || !prepared.procedure.scripts.isEmpty { return true }
-        guard !redis.redirects, !session.hasOneLog else { return false }
+        guard !redis.redirects, !session.hasOneLog else { return redis.redirects && prepared.call.spansSlots }
         if prepared.call.spansSlots || prepared.procedure.scripts.contains(where: maySpanSlots) { return true }
         guard prepared.procedure.database == .zero else { return false }
         return prepared.call.hasHiddenKeys || prepared.hasUntriedScript

@@ -56,7 +56,6 @@ extension RedisConversation {
                     carryOut(call)
                 })
         }
-        if let split = call.split, !redis.hasCrossSlotTransactions { return send(split, in: call.transaction) }
         if call.commands.isEmpty, let transaction = call.transaction {
             var writer: RESPWriter = RESPWriter(session.version)
             transaction.write(at: now, to: &writer, serve: serve) { _ in }
@@ -85,7 +84,7 @@ extension RedisConversation {
             guard let slot = call.slot ?? (needsLeader ? call.database.slot(of: []) : nil) else {
                 return schedule(ProbeJob(prepared))
             }
-            if redis.redirects { try redis.redirect(slot, isRead: false, session) }
+            if !call.spansSlots { try redis.redirect(slot, isRead: false, session) }
             submit(prepared, to: slot)
             paceScripts(
                 sent: prepared.procedure.scriptBytes,

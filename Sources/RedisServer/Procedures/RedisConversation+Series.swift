@@ -109,11 +109,8 @@ extension RedisConversation {
         // A write would have the values that were read before it logged with its reply.
         let takesWrites: Bool = procedure.isWrite || !isOnStrings
         var (offset, scriptBytes, places) = (0, 0, [Int]())
-        // A leader without script references is sent a text again whenever the script changes.
-        var repeatedBytes: Int = 0
         func take(_ command: RESPCommand, size: Int) -> Bool {
             guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
-                repeatedBytes < Self.scriptBytesUnderWayMax,
                 let info = CommandTable.find(command),
                 info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
                 fits(command, info, in: series), !HeldWrite.mustWait(command, of: self),
@@ -123,10 +120,7 @@ extension RedisConversation {
             if case .script(let kind) = info.kind {
                 script = provenScript(of: command, kind)
                 guard let script, script.text.count < Self.seriesBytesMax else { return false }
-                if procedure.scripts.last ?? nil !== script {
-                    let isRepeated: Bool = procedure.scripts.contains { $0 === script }
-                    if isRepeated { repeatedBytes += script.text.count } else { scriptBytes += script.text.count }
-                }
+                if !procedure.scripts.contains(where: { $0 === script }) { scriptBytes += script.text.count }
             }
             if places.isEmpty {
                 places.reserveCapacity(16)

@@ -47,7 +47,7 @@ package final class Confirmations: ReplicationPart {
 
     func wantForReadReplica() {
         readRounds.beginQuestion()
-        wantAllPeers()
+        for peer in replicator.peers.all where peer.isConnected && !peer.isReader { readRounds.want(peer) }
     }
 
     // MARK: At the leader
@@ -161,11 +161,6 @@ package final class Confirmations: ReplicationPart {
             confirmed += 1
         }
         return confirmed > replica.memberCount / 2
-    }
-
-    /// Asks every peer, in order to cover all shards that this node leads.
-    package func wantAllPeers() {
-        for peer in replicator.peers.all where peer.isConnected && !peer.isReader { readRounds.want(peer) }
     }
 
     /// Asks the peer again before its last confirmation gets too old for `isInContact`.

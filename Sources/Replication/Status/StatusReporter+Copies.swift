@@ -67,14 +67,4 @@ extension StatusReporter {
         guard copier.isIdle, let summary = sync.takeSummary() else { return }
         notice(.info("sync: \(summary)"))
     }
-
-    /// The first slot that `node` is known to lead.
-    package func slotLed(by node: NodeID) -> Slot? { slotOfEachLeader.first { replicator.replica($0).primary?.node == node } }
-
-    /// The slots to ask, so that every leader known here answers once.
-    package var slotOfEachLeader: [Slot] {
-        replicator.configurations.led.leaders.compactMap {
-            replicator.configurations.led.shards(of: $0).firstSlots.first { _ in true }
-        }
-    }
 }

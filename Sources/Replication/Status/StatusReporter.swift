@@ -4,31 +4,26 @@ import TorcWire
 /// Tells operators what this node holds, what is pending and why.
 package final class StatusReporter: ReplicationPart {
 
-    /// Only unsettled shards and those of suspected leaders can have anything pending.
-    package func beginStatusWalk() -> StatusWalk {
-        var restless = replicator.census.unsettled
+    /// The slots that wait, by pending step and then by reason. Only unsettled shards and those of suspected leaders can have any.
+    func waitingSlots() -> [String: [String: [Slot]]] {
+        var restless: ShardSet = replicator.census.unsettled
         for leader in replicator.configurations.led.leaders where failover.suspects(leader) {
             restless.formUnion(replicator.configurations.led.shards(of: leader))
         }
-        return StatusWalk(restless.firstSlots)
-    }
-
-    /// Examines up to `slotsMax` more slots.
-    package func advance(_ walk: inout StatusWalk, slotsMax: Int) {
-        for _ in 0..<slotsMax {
-            guard let shard = walk.next() else { return }
-            let replica = replicator.replica(shard)
+        var slots: [String: [String: [Slot]]] = [:]
+        for replica in restless.map(replica) {
             noteRest(of: replica)
-            if let (what, why) = waiting(for: replica) { replica.forEachSlot { walk.note($0, what, why) } }
+            if let (what, why) = waiting(for: replica) { slots[what, default: [:]][why, default: []] += replica.slots }
         }
+        return slots
     }
 
-    package func status(after walk: StatusWalk, keysLed: UInt64) -> NodeStatus {
-        let counts = replicator.census.counts
+    package func status(keysLed: UInt64) -> NodeStatus {
+        let counts: SlotCensus.Counts = replicator.census.counts
         return NodeStatus(
             targets: UInt32(replicator.targets.placesHeld(by: me.node)), holds: UInt32(clamping: counts.held),
             leads: UInt32(clamping: counts.open), keys: counts.keys, keysLed: keysLed, bytes: counts.bytes,
-            waiting: waiting(walk.waiting))
+            waiting: waiting(waitingSlots()))
     }
 
     /// Marks the shard as settled if it is at rest.

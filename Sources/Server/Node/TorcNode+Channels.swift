@@ -14,7 +14,6 @@ extension TorcNode {
         ringNode.coordinator.onShapeChange = { [unowned self] in followLayout() }
         ringNode.onSettings = { [unowned self] in
             followLayout()
-            if ringNode.layout == .auto { rememberAutomaticSharding() }
             redis.onSettings(ringParameters, in: ringNode.layout, asyncDatabases: ringNode.service.earlyAnswers.asyncDatabases)
             followKeyEvents()
             clients.access.isReadOnly = ringParameters.isStandby
@@ -24,14 +23,6 @@ extension TorcNode {
     /// Connections go by what the ring is now: one shard, or several.
     private func followLayout() {
         clients.layout = ringNode.layout == .single ? .single : ringNode.service.isOneShard ? .oneShard : .sharded
-    }
-
-    private func rememberAutomaticSharding() {
-        do throws(DataFolderError) {
-            try identity.folder?.rememberAutomaticSharding()
-        } catch {
-            ringNode.end(failing: error.message)
-        }
     }
 
     /// While none are published writes note none.

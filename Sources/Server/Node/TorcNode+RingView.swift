@@ -61,7 +61,7 @@ extension TorcNode: RingView {
         return ringNode.service.keyQueries.keysLed()
     }
     var databasesLed: [(database: Database, counts: KeyCounts)] { ringNode.service.keyQueries.databasesLed() }
-    var slotOfEachLeader: [Slot] { ringNode.replicator.reporter.slotOfEachLeader }
+    var slotOfEachShard: [Slot] { Array(ringNode.replicator.configurations.shards.firstSlots) }
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.service.expirer.expiredKeys }

@@ -53,21 +53,12 @@ extension TorcNode: NodeDesk {
 
     private func liveness(of node: NodeID) -> Liveness { ringNode.liveness(of: node) ?? .dead }
 
-    func requestKeyCount(token: UInt64) {
-        guard isInRing(for: token) else { return }
-        ringNode.keys.count { [unowned self] in complete(token, with: $0) }
-    }
-
     func requestSlotOfDrawnNode(token: UInt64) {
         guard isInRing(for: token) else { return }
         // Where clients are told to go elsewhere themselves, this node draws from its own.
         ringNode.keys.drawSlot(isOwn: redis.redirects) { [unowned self] in
-            complete(token, with: UInt64($0?.index ?? Slot.count))
+            clients.complete(token, with: .answer(.count(UInt64($0?.index ?? Slot.count))), servedBy: identity.node)
         }
-    }
-
-    private func complete(_ token: UInt64, with count: UInt64) {
-        clients.complete(token, with: .answer(.count(count)), servedBy: identity.node)
     }
 
     /// From what this node knows itself: no other is asked.

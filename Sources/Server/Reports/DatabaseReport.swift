@@ -20,7 +20,7 @@ struct DatabaseReport {
         func anySlot(of database: Database) -> Slot? { layout == .oneShard ? database.slot(of: []) : database.slot }
         var sums: [UInt8: DatabaseFigures] = [:]
         for number in [0] + parameters.configuredDatabases { sums[number] = DatabaseFigures(number: number) }
-        for part in statuses.flatMap(\.notes.figures).compactMap(DatabaseFigures.init) {
+        for part in statuses.flatMap(\.notes.databases) {
             let known: DatabaseFigures = sums[part.number] ?? DatabaseFigures(number: part.number)
             var sum: DatabaseFigures = known
             sum.add(part)

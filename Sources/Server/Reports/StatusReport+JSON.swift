@@ -62,16 +62,13 @@ extension StatusReport {
         object.add("version", build.first)
         object.add("commit", build.dropFirst().first)
         let figures: [StatusNotes.Figure] = node.status?.notes.figures ?? []
-        for figure in figures where DatabaseFigures(figure) == nil && !AffectedKeys.isFigure(figure) {
-            add(figure.name, figure.value)
-        }
+        for figure in figures where !AffectedKeys.isFigure(figure) { add(figure.name, figure.value) }
         for name in Self.alwaysThere where !figures.contains(where: { $0.name == name }) { object.add(field: name, .null) }
     }
 
     /// In all databases. `NodeStatus.keysLed` covers only a sharded database 0, and is the more exact count of that.
     private static func keysLed(by status: NodeStatus) -> UInt64 {
-        let databases: [DatabaseFigures] = status.notes.figures.compactMap { DatabaseFigures($0) }
-        return databases.filter { $0.number != 0 || status.keysLed == 0 }.reduce(status.keysLed) { $0 &+ $1.keys }
+        status.notes.databases.filter { $0.number != 0 || status.keysLed == 0 }.reduce(status.keysLed) { $0 &+ $1.keys }
     }
 
     /// Figures that are `null` where a node does not say them.

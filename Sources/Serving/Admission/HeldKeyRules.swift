@@ -21,7 +21,7 @@ final class HeldKeyRules: ServingPart {
         case .write: isFree(request.key)
         case .batch(let items): items.allSatisfy { isFree($0.key) }
         // A backup must not get a part of the command's new pages.
-        case .query(.page), .query(.changes), .lock, .crossSlot, .mirror: false
+        case .query(.page), .lock, .crossSlot, .mirror: false
         case .get, .query, .procedure: true
         }
     }

@@ -188,7 +188,7 @@ extension Operation {
     /// True if it needs all keys of its slot, present or missing.
     var claimsSlot: Bool {
         switch self {
-        case .query(.keys), .query(.names), .query(.place), .query(.page), .query(.changes): true
+        case .query(.keys), .query(.names), .query(.place), .query(.page): true
         case .crossSlot(.fetch(let fetch)): fetch.claimsSlot
         default: false
         }

@@ -100,8 +100,6 @@ struct LogBatch {
         key.withUnsafeBytes { entry.withView(key: $0) { put($0, in: slot) } }
     }
 
-    mutating func delete(_ family: RocksFamily, key: [UInt8]) { key.withUnsafeBytes { set(family, key: $0, to: nil) } }
-
     /// A put, or a delete if `value` is nil.
     mutating func set(_ family: RocksFamily, key: UnsafeRawBufferPointer, to value: UnsafeRawBufferPointer?) {
         let count: Int = 6 + key.count + (value.map { 4 + $0.count } ?? 0)

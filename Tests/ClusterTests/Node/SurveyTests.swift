@@ -26,17 +26,11 @@ final class SurveyTests: XCTestCase {
         XCTAssertEqual(statuses(of: ring[0]), [ring[0].id, ring[1].id])
     }
 
-    /// Slots without a leader are waited for, since their keys would be missed.
-    func test_keyCount_ofARingThatHasLostALeader_hasAllKeys() {
+    func test_drawnSlot_ofARingThatHasLostALeader_isFound() {
         let ring = nodes.makeRing(3)
         for key in TestNodes.keys { _ = nodes.ask(ring[0], .set(value: key, ttlMilliseconds: nil), key) }
         nodes.kill(ring[2])
-        for _ in 0..<2 {
-            var count: UInt64?
-            nodes.turn(ring[0]) { $0.keys.count { count = $0 } }
-            nodes.run(until: { count != nil }, within: .seconds(6))
-            XCTAssertEqual(count, UInt64(TestNodes.keys.count))
-        }
+        nodes.run(for: .seconds(6))
         var slots: Set<Slot> = []
         for _ in 0..<30 {
             nodes.turn(ring[0]) { $0.keys.drawSlot(isOwn: false) { slot in slot.map { _ = slots.insert($0) } } }

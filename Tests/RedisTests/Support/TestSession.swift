@@ -32,11 +32,13 @@ final class TestSession {
         case .logIn(let call) where call.user == User.defaultName: session.welcome(call, &writer)
         case .logIn: writer.refuse(Denial(.wrongPassword).fault)
         case .closing: return writer.output.whole + Array("(closed)\r\n".utf8)
+        case .crossSlot(let info, let slot) where info.merge != nil:
+            var reply = run([command], isWrite: info.isWrite, acrossSlotsFrom: slot).procedureReply
+            writer.output.bytes += reply?.next { _ in } ?? []
         case .data(let info, let slot):
             var reply = run(command, info, in: slot).procedureReply
             writer.output.bytes += reply?.next { _ in } ?? []
         case .crossSlot(_, let slot): writer.simple("across slots from \(slot)")
-        case .split(let split): run(split).write(to: &writer)
         case .procedure(let call): run(call, &writer)
         case .watch(let keys):
             let database = session.database
@@ -54,18 +56,16 @@ final class TestSession {
         shared.memory.run(Procedure([command], in: session.database, session.version, isWrite: info.isWrite), in: slot)
     }
 
-    private func run(_ split: SplitCommand) -> MergedReply {
-        var reply = MergedReply(split)
-        for (index, part) in split.parts.enumerated() {
-            reply.add(run(split.command(of: part), split.info, in: part.slot), ofPart: index)
-        }
-        return reply
+    private func run(_ commands: [RESPCommand], isWrite: Bool, acrossSlotsFrom slot: Slot) -> Outcome {
+        var procedure = Procedure(commands, in: session.database, session.version, isWrite: isWrite)
+        procedure.spansSlots = true
+        return shared.memory.run(procedure, in: slot)
     }
 
     private func run(_ call: ProcedureCall, _ writer: inout RESPWriter) {
         let now = shared.memory.now
-        if let split = call.split, let transaction = call.transaction {
-            return transaction.write(at: now, to: &writer, serve: { $1.ok() }, nextFromSlot: run(split).write)
+        if call.spansSlots, call.commands.count == 1, CommandTable.find(call.commands[0])?.merge != nil, let slot = call.slot {
+            return call.write(run(call.commands, isWrite: call.isWrite, acrossSlotsFrom: slot), at: now, to: &writer) { $1.ok() }
         }
         if call.spansSlots { return writer.simple("across slots from \(call.slot?.description ?? "none")") }
         var procedure = Procedure(call.commands, in: call.database, session.version, isWrite: call.isWrite)

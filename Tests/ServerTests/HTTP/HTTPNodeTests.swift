@@ -81,7 +81,7 @@ final class HTTPNodeTests: ClientsTestCase {
             value: value, version: Version(epoch: 1, sequence: 1), timestamp: Timestamp(milliseconds: 1), expiry: nil)
         var isAlone = false
         sink.answerAtOnce = { submission in
-            guard case .query(.page(_, _, let takesLarge, _)) = submission.operation else { return .answer(.piece(nil)) }
+            guard case .query(.page(nil, _, let takesLarge, _)) = submission.operation else { return .answer(.piece(nil)) }
             XCTAssertEqual(
                 takesLarge, submission.slot.index == 7 && isAlone, "several large values at a time take too much memory")
             // The first hundred are empty.
@@ -91,7 +91,7 @@ final class HTTPNodeTests: ClientsTestCase {
         }
         let empty = SlotPiece.bytesMin
         for (slots, start, length) in [
-            ("0-99", "200", "\(100 * empty)"), ("7", "200", "\(empty)"), ("7?since=1.1", "410", ""),
+            ("0-99", "200", "\(100 * empty)"), ("7", "200", "\(empty)"), ("7?after=a", "410", ""),
             ("100-16383", "200", "\(11 * (empty + 100_000 + 4 + 1 + 21))"),
         ] {
             isAlone = !slots.contains("-")

@@ -70,8 +70,7 @@ final class HeldWriteTests: RedisTestCase {
 
     func test_commandsThatGoInParts_keepTheOrderOfEachPart() throws {
         XCTAssertEqual(try rounds(of: arrays("MGET a b; SET b 1")), "rr w")
-        splitTransactions()
-        XCTAssertEqual(try rounds(of: arrays("GET b; MULTI; MSET a 1 b 2; EXEC")), "r ww")
+        XCTAssertEqual(try rounds(of: arrays("GET b; MULTI; MSET a 1 b 2; EXEC")), "r w")
     }
 
     func test_pairsOfAReadAndAWrite_goTogetherAfterTheFirstRead() throws {

@@ -57,7 +57,7 @@ final class RedisConversationTests: RedisTestCase {
     func test_commandOfSeveralSlots_whereOnePartFails_saysSo_andTheNextIsAnswered() throws {
         put(["a", "b", "c", "d"])
         let client = try connect()
-        client.send("MGET a b {a}c\r\nDEL c d\r\nGET a\r\n")
+        client.send("MGET a b {a}c\r\nEXISTS c d\r\nGET a\r\n")
         run { self.sink.pending.count == 5 }
         guard case .procedure(let first) = sink.pending[0].operation else { return XCTFail("no procedure") }
         XCTAssertEqual(first.commands, [RESPCommand(["MGET", "a", "{a}c"].map { Array($0.utf8) })])
@@ -87,7 +87,6 @@ final class RedisConversationTests: RedisTestCase {
 
     /// What the node says of its connections is about this one too, whose answers are just being written.
     func test_commandsOfTheNode_inATransaction_areAnswered() throws {
-        splitTransactions()
         answerInAnyOrder()
         let client = try connect()
         for others in ["", "SET a 1\r\n", "DEL a b c\r\n", "DEL a {a}b\r\nGET a\r\n"] {

@@ -25,12 +25,11 @@ final class RedisJobsTests: RedisTestCase {
             run { self.sink.pending.count == 2 }
             run(turns: 20)
             XCTAssertEqual(sink.submissions, 2, job)
-            XCTAssertEqual(sink.keyCountRequests.count, 0, job)
             sink.answer(at: 1, with: outcome(sink.pending[1]))
             run(turns: 20)
             XCTAssertEqual(sink.submissions, 1 + 1, job)
             sink.answer(with: outcome(sink.pending[0]))
-            run { !self.sink.pending.isEmpty || !self.sink.keyCountRequests.isEmpty }
+            run { !self.sink.pending.isEmpty }
             run(turns: 20)
             XCTAssertFalse(sink.pending.contains { $0.key == Array("behind".utf8) }, job)
             answerInAnyOrder()
@@ -63,14 +62,11 @@ final class RedisJobsTests: RedisTestCase {
             weak let conversation = clients.connections.first { _ in true }?.conversation
             XCTAssertNotNil(conversation)
             client.send(job + "\r\nGET never\r\n")
-            run { !self.sink.pending.isEmpty || !self.sink.keyCountRequests.isEmpty }
+            run { !self.sink.pending.isEmpty }
             let submissions = sink.submissions
             clients.connections.first { _ in true }?.close()
             run { self.clients.count == 0 }
             sink.answerAll { outcome($0) }
-            while let token = sink.takeKeyCountRequest() {
-                clients.complete(token, with: .answer(.count(5)), servedBy: sink.server)
-            }
             run(turns: 20)
             XCTAssertEqual(sink.submissions, submissions, job)
             XCTAssertNil(conversation, job)
@@ -87,7 +83,7 @@ final class RedisJobsTests: RedisTestCase {
             sink.answer(with: outcome(sink.pending[0]))
             run { client.lineCount == 1 }
             client.send(job + "\r\n")
-            run { !self.sink.pending.isEmpty || !self.sink.keyCountRequests.isEmpty }
+            run { !self.sink.pending.isEmpty }
             client.close()
             answerInAnyOrder()
             run(within: .seconds(10)) { self.clients.count == 0 }

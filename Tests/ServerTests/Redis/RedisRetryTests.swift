@@ -97,27 +97,11 @@ final class RedisRetryTests: RedisTestCase {
         XCTAssertEqual([client.lineCount, sink.pending.count], [5, 0])
     }
 
-    func test_partlyDoneWrite_hasAnUnknownOutcome() throws {
-        splitTransactions()
-        for failure in [down, .busy("b"), .full("f"), .unknown("u")] {
-            failDeadSlot(with: failure)
-            for command in ["MSET dead 1 a 1", "MSET a 1 dead 1", "DEL dead a", "UNLINK a dead"] {
-                for (commands, lines) in [([command], 1), (["MULTI", command, "EXEC"], 4)] {
-                    put(["a"])
-                    let reply = try ask(commands, lines: lines)[lines - 1]
-                    XCTAssertTrue(reply.hasPrefix("-UNAVAILABLE "), reply)
-                    XCTAssertTrue(reply.hasSuffix("; the command may be partly done; outcome unknown"), reply)
-                }
-            }
-        }
-    }
-
-    func test_writeOfSeveralSlots_isRetryable_onlyIfEveryPartDidNothing() throws {
-        splitTransactions()
+    func test_writeOfSeveralSlots_isRetryable_onlyIfItDidNothing() throws {
         sink.answerAtOnce = { [down] _ in down }
         XCTAssertEqual(try ask(["MSET dead 1 a 1"]), [tryAgain])
-        XCTAssertEqual(try ask(["MULTI", "MSET dead 1 a 1", "EXEC"], lines: 4)[3], notDone)
-        sink.answerAtOnce = { [down] in $0.key == Array("a".utf8) ? .unknown("u") : down }
+        XCTAssertEqual(try ask(["MULTI", "MSET dead 1 a 1", "EXEC"], lines: 3)[2], tryAgain)
+        sink.answerAtOnce = { _ in .unknown("u") }
         XCTAssertTrue(try ask(["MSET dead 1 a 1"])[0].hasSuffix("; outcome unknown"))
     }
 

@@ -18,15 +18,6 @@ class RedisTestCase: ClientsTestCase {
     private let view = DictionaryView()
     private var sequence: UInt64 = 0
 
-    override func serve(limits: ClientLimits = ClientLimits(), expectsLargeAnswers: Bool = false) throws {
-        try super.serve(limits: limits, expectsLargeAnswers: expectsLargeAnswers)
-        // The sink runs a procedure in one slot only.
-        redis.hasCrossSlotTransactions = false
-    }
-
-    /// Only with `-redis-cluster` does a transaction's one command go to its slots in parts.
-    func splitTransactions() { redis.redirects = true }
-
     func put(_ keys: some Sequence<String>) {
         for key in keys {
             sequence += 1
@@ -60,17 +51,22 @@ class RedisTestCase: ClientsTestCase {
             for (slot, keys) in table where !keys.isEmpty { filled.insert(slot) }
             return .answer(.slots(filled.complement.words))
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
-        case .query(.page),  .query(.openCut), .query(.closeCut), .lock, .crossSlot, .mirror:
+        case .query(.page), .query(.openCut), .query(.closeCut), .lock, .crossSlot, .mirror:
             return .unavailable("node \(clients.node) does not know this question")
         // The table holds no flush markers.
         case .procedure(let procedure) where procedure.commands.first?[0] == Array("flushdb".utf8):
             return .written(version: version, timestamp: Timestamp(milliseconds: 1))
+        case .procedure(let procedure) where procedure.commands.first?[0] == Array("DBSIZE".utf8):
+            var reply = ProcedureReply()
+            Array(":\(keyCount)\r\n".utf8).withUnsafeBytes { reply.append(reply: $0) }
+            return .answer(.reply(reply.bytes))
         case .procedure(let procedure):
+            let slot = { (key: [UInt8]) in procedure.spansSlots ? Slot(key: key) : submission.slot }
             if procedure.isWrite { sequence += 1 }
-            return view.run(procedure, in: slot, as: version, at: Timestamp(milliseconds: 1)) { [unowned self] in
-                entry($0, slot)
+            return view.run(procedure, in: submission.slot, as: version, at: Timestamp(milliseconds: 1)) { [unowned self] in
+                entry($0, slot($0))
             } write: {
-                table[slot, default: [:]][$0] = $1?.version
+                table[slot($0), default: [:]][$0] = $1?.version
             }
         case .write(let write):
             change(submission.key, write, slot)
@@ -99,9 +95,6 @@ class RedisTestCase: ClientsTestCase {
     /// Answers what waits and what comes, at each turn some of it in any order.
     func answerInAnyOrder() {
         sink.onTurnEnd = { [unowned self] in
-            if let token = sink.takeKeyCountRequest() {
-                clients.complete(token, with: .answer(.count(UInt64(keyCount))), servedBy: sink.server)
-            }
             while !sink.pending.isEmpty, Int.random(in: 0..<300, using: &testRandom) > 0 {
                 let index = Int.random(in: 0..<sink.pending.count, using: &testRandom)
                 sink.answer(at: index, with: outcome(sink.pending[index]))

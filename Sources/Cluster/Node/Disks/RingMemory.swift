@@ -7,7 +7,7 @@ import TorcStore
 ///
 ///     format 1 · replicas 1 · records · history · settings · users
 ///
-/// Earlier programs write no users or no settings, those of before 2026-12 no history either, and read what they know.
+/// It ends after the last part that is known.
 struct RingMemory {
     private static let format: UInt8 = 1
 

@@ -6,29 +6,9 @@ import TorcWire
 
 /// Questions about the keys of the whole ring.
 package struct KeySurvey {
-    /// A count waits for slots without a leader, as after a start, until no more of them have opened for this long.
-    private static let countPatience: Duration = .seconds(2)
-    /// While nodes come and go, this many slots may be closed at any time.
-    private static let closingSlotsMax: Int = Slot.count / 64
-
     unowned let local: any LocalNode
     unowned let surveys: Surveys
     let replicator: Replicator
-
-    package func count(_ completion: @escaping (UInt64) -> Void) { count(since: local.now, mostOpen: 0, completion) }
-
-    /// - Parameter mostOpen: the most slots that it has seen open, first at `since`.
-    private func count(since: Instant, mostOpen: Int, _ completion: @escaping (UInt64) -> Void) {
-        surveys.requestStatuses { statuses in
-            let open: Int = statuses.values.reduce(0) { $0 + Int($1.leads) }
-            let since: Instant = open > mostOpen ? local.now : since
-            let isAnyLeaderless: Bool = replicator.census.counts.toReopen > 0 || open < Slot.count - Self.closingSlotsMax
-            guard isAnyLeaderless, local.now.since(since) < Self.countPatience else {
-                return completion(statuses.values.reduce(0) { $0 &+ $1.keysLed })
-            }
-            surveys.retryNextTick { count(since: since, mostOpen: max(open, mostOpen), completion) }
-        }
-    }
 
     /// Draws a node, weighted by the keys that it leads, and completes with one of its slots; nil if there are no keys.
     /// - Parameter isOwn: consider this node only.
@@ -42,7 +22,7 @@ package struct KeySurvey {
         guard total > 0 else { return nil }
         var rank: UInt64 = UInt64.random(in: 0..<total, using: &replicator.random)
         for (node, keys) in counts {
-            if rank < keys { return replicator.reporter.slotLed(by: node) }
+            if rank < keys { return replicator.configuredReplicas.first { $0.primary?.node == node }?.firstSlot }
             rank -= keys
         }
         return nil

@@ -6,8 +6,6 @@ import TorcWire
 
 /// What STATUS shows of this node.
 extension RingNode {
-    /// So many slots are looked at in a turn.
-    private static let statusSlotsPerTurn = 512
 
     /// Nil unless this node is cut off.
     package var isolation: Isolation? { coordinator.isolation }
@@ -37,29 +35,17 @@ extension RingNode {
     package func relayedLink(to node: NodeID) -> (id: UInt64, relay: NodeID)? { relays.link(to: node) }
     package func testimony(of member: Member) -> Testimony? { diskGuard.testimony(of: member) }
 
-    /// In one go: for tests and for who is about to end.
-    package func status() -> NodeStatus { whole(service.status()) }
-
-    /// Calls `take` with how this node is then, in this turn where little goes on, else in one of the next.
+    /// Calls `take` once the keys that are counted include those whose writes have been answered.
     package func requestStatus(_ take: @escaping (NodeStatus) -> Void) {
-        // DBSIZE adds up the keys of these answers.
         service.provisional.afterCommits { [unowned self] in
-            statusRounds.append(take)
+            statusTakers.append(take)
             requestEndOfTurn()
         }
     }
 
-    /// Every turn.
-    func answerStatus() {
-        guard case (var walk, let takers)? = statusRounds.take(replicator.reporter.beginStatusWalk) else { return }
-        replicator.reporter.advance(&walk, slotsMax: RingNode.statusSlotsPerTurn)
-        guard walk.isOver else { return statusRounds.giveBack(walk, for: takers) }
-        let status = whole(service.status(after: walk))
-        for take in takers { take(status) }
-    }
-
-    private func whole(_ status: NodeStatus) -> NodeStatus {
-        NodeStatus(
+    package func status() -> NodeStatus {
+        let status: NodeStatus = service.status()
+        return NodeStatus(
             targets: status.targets, holds: status.holds, leads: status.leads, keys: status.keys,
             keysLed: status.keysLed, bytes: status.bytes,
             waiting: status.waiting + evictionsThatWait() + readiness + recovery + farewell, notes: notes)
@@ -70,9 +56,10 @@ extension RingNode {
         StatusNotes(
             figures: (replicator.readReplicas.lag.map { [.init(name: "lag_ms", value: Int64(clamping: $0.wholeMilliseconds))] }
                 ?? [])
-                + gatewayFigures + healthFigures + service.memory.databaseFigures().flatMap(\.figures),
+                + gatewayFigures + healthFigures,
             warnings: networkWarnings + clockWarnings + replicator.capacity.shortageWarnings + service.admission.lockWarnings
-                + configurationWarnings + [degradation == .full ? nil : degradation?.warning].compactMap(\.self))
+                + configurationWarnings + [degradation == .full ? nil : degradation?.warning].compactMap(\.self),
+            databases: service.memory.databaseFigures())
             + host.condition
     }
 

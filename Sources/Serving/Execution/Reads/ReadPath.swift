@@ -142,8 +142,10 @@ package final class ReadPath: ServingPart {
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
         case .place(let mark, let after): return keyQueries.key(of: mark, after: after, in: slot)
         case .randomKey: return keyQueries.randomKey()
-        // Without confirmations no slot is known to be empty.
-        case .emptySlots: return .slots(SlotSet().words)
+        case .emptySlots:
+            return .slots(
+                SlotSet(replica.slots.filter { replica.tally(of: $0).keys == 0 && !admission.mayMeetLock(in: $0, replica) }).words
+            )
         case .page(let after, let known, let takesLarge, let cut):
             return backupReader.page(after: after, known: known, takesLarge: takesLarge, in: slot, at: cut)
         case .openCut: return .count(backupCuts.openCut())
@@ -169,10 +171,10 @@ package final class ReadPath: ServingPart {
                 max($0, replica.lastPending(of: $1, in: request.slot)?.version ?? .zero)
             }
         // Its answer names the position.
-        case .query(.keys), .query(.entriesSince), .query(.page), .query(.changes), .query(.names): replica.log.position
+        case .query(.keys), .query(.entriesSince), .query(.page), .query(.emptySlots), .query(.names): replica.log.position
         // It may have read anything.
         case .procedure, .lock, .crossSlot: replica.log.position
-        case .query(.holders), .query(.place), .query(.randomKey), .query(.emptySlots), .query(.openCut), .query(.closeCut):
+        case .query(.holders), .query(.place), .query(.randomKey), .query(.openCut), .query(.closeCut):
             .zero
         default:
             max(keyspace.pendingFlush(in: request.slot), replica.lastPending(of: request.key, in: request.slot)?.version ?? .zero)
@@ -229,7 +231,6 @@ package final class ReadPath: ServingPart {
                 request, from: origin, of: replica, after: after, round: confirmations.nextRound, since: now,
                 snapshot: outcome))
         confirmations.want(for: replica)
-        if case .query(.emptySlots) = request.operation { confirmations.wantAllPeers() }
     }
 
     func answerReads() {
@@ -253,21 +254,15 @@ package final class ReadPath: ServingPart {
             guard read.after <= replica.log.commit, read.round <= confirmations.askedRound,
                 confirmations.isConfirmed(read.round, replica, leadership)
             else { return false }
-            guard let outcome = read.snapshot ?? outcome(of: read) else { return false }
+            // It reads the tables of all shards that this node leads.
+            if case .query(.randomKey) = read.request.operation, service.provisional.holdsBack(readFrom: read.since) {
+                return false
+            }
+            let outcome: Outcome = read.snapshot ?? self.read(read.request, of: replica)
             // After a repair the pages of a string are joined by a new attempt.
             responder.respond(
                 outcome.pagedStringBytes == 0 ? .outcome(outcome) : .again, to: read.request.number, at: read.origin)
             return true
-        }
-    }
-
-    /// - Returns: nil if the read has to wait for more confirmations or commits.
-    private func outcome(of read: WaitingRead) -> Outcome? {
-        switch read.request.operation {
-        case .query(.emptySlots): emptySlots(for: read)
-        // It reads the tables of all shards that this node leads.
-        case .query(.randomKey) where service.provisional.holdsBack(readFrom: read.since): nil
-        default: self.read(read.request, of: read.replica)
         }
     }
 

@@ -19,9 +19,7 @@ final class StatusTests: XCTestCase {
             for host in nodes.hosts where host.isRunning {
                 guard let service = host.node?.service, case let replicator = service.replicator else { continue }
                 XCTAssertEqual(service.exceededBounds.map(\.what), [])
-                var walk = replicator.reporter.beginStatusWalk()
-                replicator.reporter.advance(&walk, slotsMax: Slot.count)
-                let said = Set(walk.waiting.values.flatMap { $0.values.joined() })
+                let said = Set(replicator.reporter.waitingSlots().values.flatMap { $0.values.joined() })
                 let waiting = Set(
                     replicator.configuredReplicas.filter { replicator.reporter.waiting(for: $0) != nil }.flatMap(\.slots))
                 XCTAssertEqual(said, waiting)
@@ -42,28 +40,5 @@ final class StatusTests: XCTestCase {
         nodes.turn(nodes.hosts[2]) { $0.leave() }
         check(for: .seconds(4), &states)
         XCTAssertEqual(states, [true, false])
-    }
-
-    func test_thousandsOfShardsThatChanged_areLookedAtInSeveralTurns_andAllAreCounted() throws {
-        let count = 2_048
-        let ring = OldFolders(count: 1, slots: Slot.all.prefix(count))
-        try ring.start()
-        let (nodes, first) = (ring.nodes, ring.nodes.hosts[0])
-        let node = try XCTUnwrap(first.node)
-        XCTAssertTrue(nodes.run(until: { node.replicator.census.counts.open == count }))
-        let shards = node.replicator.configurations.shards.count
-        XCTAssertGreaterThan(shards, 1_024)
-        node.replicator.census.onNewTargets(for: node.replicator.configurations.shards)
-        var answers: [NodeStatus] = []
-        var turns = 0
-        node.requestStatus { answers.append($0) }
-        while answers.isEmpty, turns < 100 {
-            XCTAssertEqual(node.nextTurnAt, nodes.now, "it asks for another turn")
-            nodes.turn(first) { _ in }
-            turns += 1
-        }
-        XCTAssertEqual(turns, shards / 512 + 1)
-        XCTAssertEqual(answers, [node.status()])
-        XCTAssertEqual(answers.first?.leads, UInt32(count))
     }
 }
