@@ -21,6 +21,7 @@ final class Connection {
     private let parser = JSONResponseParser()
     private var framer = JSONFramer(readsAnswers: true)
     private var isOpen = true
+    private var hasChosenOrder: Bool = false
     private(set) var waiting = Deque<Exchange>()
     private(set) var sent = Deque<Exchange>()
     /// When the server was last heard, or had nothing to answer; milliseconds on the loop's clock.
@@ -65,7 +66,8 @@ final class Connection {
         if sent.isEmpty { heardAt = session.now }
         var batch: [UInt8] = []
         while sent.count < Connection.sentMax, var exchange = waiting.popFirst() {
-            exchange.write(to: &batch, seen: session.seen)
+            exchange.write(to: &batch, seen: session.seen, isFirst: exchange.slot != nil && !hasChosenOrder)
+            if exchange.slot != nil { hasChosenOrder = true }
             exchange.sendings += 1
             sent.append(exchange)
         }

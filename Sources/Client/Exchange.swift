@@ -74,10 +74,13 @@ struct Exchange {
     }
 
     /// Appends the request as it is to be sent next.
-    /// - Parameter seen: by the client, up to now.
-    mutating func write(to output: inout [UInt8], seen: SeenVersions) {
+    /// - Parameters:
+    ///   - seen: by the client, up to now.
+    ///   - isFirst: true for a connection's first request on keys. Callers share the connection, and need no order across slots.
+    mutating func write(to output: inout [UInt8], seen: SeenVersions, isFirst: Bool = false) {
         if readsAnyCopy, let slot { floor = seen.floor(of: slot) }
-        guard let end = ending(seen) else { return output.append(contentsOf: bytes) }
+        let end: [UInt8] = (ending(seen) ?? []) + (isFirst ? Array(",\"pipeline_order\":\"per-key\"".utf8) : [])
+        guard !end.isEmpty else { return output.append(contentsOf: bytes) }
         // Every request ends with a bracket and a newline.
         output.append(contentsOf: bytes.dropLast(2))
         output += end

@@ -20,6 +20,8 @@ final class ProcedureRun {
     private static let guessLooksMin: Int = 256
     /// Of replies or changes, after which no further command that stands alone begins.
     static let seriesBytesMax = 256 << 10
+    /// A read with a longer reply is left out of a series that writes, since the replies of that are logged.
+    private static let loggedReadBytesMax: Int = 16 << 10
     /// A copy leaves longer replies of collections to the primary, which can make them in pieces.
     private static let copyReplyBytesMax: Int = 1 << 20
     /// Of the memory for replies so much is kept.
@@ -176,6 +178,7 @@ final class ProcedureRun {
             let isCramped =
                 end.fault != nil && !draft.isGuess || context.isTooLarge || share.isUsedUp
                 || reply.bytes.count + context.reply.output.count > Limits.formerValueBytesMax / 2
+                || context.reply.output.count > Self.loggedReadBytesMax && procedure.isWrite && !Self.mayWrite(command)
             if !isOnly, context.wait.take() != nil || context.pieces.rest != nil || index > 0 && isCramped {
                 draft.undo(to: start.draft)
                 reply.truncate(to: start.reply)
@@ -187,6 +190,10 @@ final class ProcedureRun {
             if runner.gate != nil { break }
             wasQuick = end.isQuick
         }
+    }
+
+    private static func mayWrite(_ command: RESPCommand) -> Bool {
+        CommandTable.find(command).map { $0.isWrite || !$0.kind.isData } ?? true
     }
 
     private func appendOnlyReply(to procedure: Procedure, _ fault: RedisFault?) throws(OperationFault) {

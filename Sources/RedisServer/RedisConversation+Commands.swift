@@ -16,7 +16,10 @@ extension RedisConversation {
             awaitRing { [unowned self] in _ = take(command) }
             return .taken
         }
-        if HeldWrite.hold(command, of: self) { return .taken }
+        guard admits(command) else {
+            schedule(DeferredCommand { _ = $0.take(command) })
+            return .taken
+        }
         if session.isShedding { retries.endSheddingOnNewInput() }
         defer { if session.readsCopies != (seen != nil) { followSession() } }
         let since: UInt64? = timer.start()
@@ -28,7 +31,7 @@ extension RedisConversation {
         let step = session.take(command, at: clients.ring?.time ?? now, &writer)
         if step.isWork { hasSentWork = true }
         if let tracker { track(step, of: command, for: tracker) }
-        (ahead.database, reads.comparesSlots) = (session.database, !session.hasOneLog)
+        ahead.database = session.database
         redis.counters.take(session.lastCommand, isRejected: session.hasRejected)
         if let reason = redis.cutOffReason, let refusal = refusalWhileCutOff(of: step, reason) {
             refuse(refusal)
@@ -135,7 +138,7 @@ extension RedisConversation {
         _ operation: Operation, _ key: [UInt8], _ slot: Slot, _ level: Consistency, _ sequence: UInt64
     ) {
         if operation.isWrite { writesEnd = answers.tail }
-        if job == nil { reads.note(operation, key: key, in: slot, behind: min(answers.oldest, sequence)..<sequence) }
+        order.note(orderRequest(of: operation, in: slot), behind: min(answers.oldest, sequence)..<sequence)
         clients.submit(
             operation, key: key, slot: slot, consistency: level,
             token: ClientToken(place: place, sequence: sequence).rawValue)

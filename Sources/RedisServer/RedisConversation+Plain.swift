@@ -19,6 +19,7 @@ extension RedisConversation {
         guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
         else { return false }
         if session.isInOneLog, startsBurstOfWrites { return false }
+        if isResuming, ahead.waiting.first?.isWrite == true, mayGather { return false }
         if isStrict { ahead.keepToFirstSlot() }
         var counts = PlainCounts()
         // The sequence of the latest read whose answer awaits confirmation.
@@ -30,7 +31,7 @@ extension RedisConversation {
         counts.all = ahead.hand(
             to: clients, fromRESP: reader, gets: session.levelOfPlain(isWrite: false),
             writes: session.levelOfPlain(isWrite: true), token: ClientToken(place: place, sequence: answers.tail).rawValue,
-            admit: { reads.admit($0, behind: answers.sequences) }
+            admit: { order.admit($0, behind: answers.sequences) }
         ) { request, reception in
             if isFree {
                 if case .answered(let answer) = reception {
@@ -45,13 +46,11 @@ extension RedisConversation {
             case .answered(let answer):
                 answers.appendAnswer { Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) } }
             case .unconfirmed(let answer):
-                reads.note(request, behind: answers.sequences)
                 found = answers.append(open(request), behind: found) {
                     Self.append(to: &$0, session.version) { write(answer, to: request, &$0, &counts) }
                 }
             case .underWay:
                 counts.note(request.kind)
-                reads.note(request, behind: answers.sequences)
                 _ = answers.append(open(request))
                 return answers.count < openMax
             }

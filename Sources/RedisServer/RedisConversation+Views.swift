@@ -31,10 +31,9 @@ extension RedisConversation {
                     guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
                         return false
                     }
-                    if info.handsOver, !session.isInOneLog, !perKeyOrder.isInOrder(request, behind: requests[..<count]) {
-                        return false
-                    }
-                    if keepsToSlot, count > 0, request.slot != order.openSlot || !info.keepsToItsSlot { return false }
+                    if count == 0, isResuming, request.isWrite, size + resp.count < reader.pendingBytes { return false }
+                    if info.handsOver, !order.isStrict, !mayHandOver(request, info, behind: requests[..<count]) { return false }
+                    if keepsToSlot, count > 0, request.slot != requests[0].slot { return false }
                     // Nothing may pass a script, so the commands behind one go with it, as a series.
                     if keepsToSlot, session.isInOneLog, !info.kind.isData, size + resp.count < reader.pendingBytes {
                         return false
@@ -48,10 +47,18 @@ extension RedisConversation {
                 if answers.isEmpty { scriptBytesUnderWay = 0 }
                 while reader.showWords(behind: size, add) {}
                 guard count > 0, !isSeries() else { return false }
-                count = reads.admit(UnsafeBufferPointer(rebasing: requests[..<count]), behind: answers.sequences)
+                count = order.admit(UnsafeBufferPointer(rebasing: requests[..<count]), behind: answers.sequences)
                 return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(found), openMax: openMax)
             }
         }
+    }
+
+    /// - Parameter earlier: the commands that go with it.
+    private func mayHandOver(
+        _ request: RequestView, _ info: CommandInfo, behind earlier: Slice<UnsafeMutableBufferPointer<RequestView>>
+    ) -> Bool {
+        !earlier.contains { $0.slot != request.slot && $0.isWrite }
+            && order.admits(orderRequest(info, in: request.slot), behind: answers.sequences)
     }
 
     private func request(
@@ -111,7 +118,6 @@ extension RedisConversation {
                 answers.appendTaken { $0.append(reply.resp) }
             } else {
                 firstOpen = firstOpen ?? size
-                reads.note(request, behind: answers.sequences)
                 _ = answers.append(.command(request.slot, place: UInt16(commandPlace), publishes: command.script != nil))
                 if command.isWrite { writesEnd = answers.tail }
             }

@@ -8,8 +8,8 @@ import TorcRedis
 
 /// A client that speaks the Redis protocol.
 ///
-/// Commands on keys are pipelined. The coordinator keeps their order within a shard, and `StrictOrder` keeps it
-/// across shards. A command that reads many slots, or depends on earlier replies, is a job: it starts once all
+/// Commands on keys are pipelined, as far as `ConnectionOrder` allows.
+/// A command that reads many slots, or depends on earlier replies, is a job: it starts once all
 /// earlier commands are answered, and blocks all later ones until it ends.
 final class RedisConversation: Conversation {
     enum Open {
@@ -26,7 +26,7 @@ final class RedisConversation: Conversation {
         case part(OpenSplit, Int32)
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
         case series(CommandSeries)
-        /// The bundle of `StrictOrder`.
+        /// The bundle of `BundleJob`.
         case bundle
         /// A request of the job, with its continuation.
         indirect case question((Outcome) -> Void)
@@ -40,7 +40,7 @@ final class RedisConversation: Conversation {
     let reader = RESPReader()
     var ahead = LookAhead()
     var answers: AnswerQueue<Open>
-    let reads: OpenReads = OpenReads()
+    var order: ConnectionOrder = ConnectionOrder()
     /// The pieces of long replies received so far, by sequence, and their total size.
     private var pieces: [UInt64: Output] = [:]
     private var pieceBytes = 0
@@ -77,8 +77,7 @@ final class RedisConversation: Conversation {
     /// Nil unless CLIENT TRACKING is on.
     var tracker: Tracker?
     private(set) lazy var timer: CommandTimer = CommandTimer(of: self)
-    private(set) lazy var order: StrictOrder = StrictOrder(of: self)
-    private(set) lazy var perKeyOrder: PerKeyOrder = PerKeyOrder(of: self)
+    private(set) lazy var bundleJob: BundleJob = BundleJob(of: self)
     private(set) lazy var retries: RetryGuard = RetryGuard(of: self)
     /// The client's address, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
@@ -104,16 +103,9 @@ final class RedisConversation: Conversation {
     func followLayout() {
         (session.layout, session.isOfCluster) = (clients.layout, redis.redirects)
         ahead.removeAll()
-        (ahead.database, reads.comparesSlots) = (session.database, !session.hasOneLog)
-        // What is under way was sent by the rules of the other layout.
-        if !answers.isEmpty, job == nil, nextJob == nil { nextJob = Barrier() }
+        ahead.database = session.database
         if seen != nil { followSession() }
-    }
-
-    /// True if `order` decides when a command is taken up. Reads from copies keep no order in any ring.
-    @inline(__always)
-    var isStrict: Bool {
-        session.layout != .oneShard && (session.pipelineOrder ?? redis.pipelineOrder) == .strict && !session.readsCopies
+        followOrder()
     }
 
     var speaks: ProtocolKind { .resp }
@@ -143,7 +135,7 @@ final class RedisConversation: Conversation {
     func endInput() {}
 
     func dropInput(_ reason: String) {
-        if job is StrictOrder { return order.dropInputAfterBundle(reason) }
+        if job is BundleJob { return bundleJob.dropInputAfterBundle(reason) }
         reader.removeAll()
         ahead.removeAll()
         say { $0.error("ERR \(reason)") }
@@ -177,9 +169,14 @@ final class RedisConversation: Conversation {
             schedule(ClosureJob { $0.end {} })
             return .blocked
         }
-        if isStrict, let step = order.takeNext() { return step }
+        followOrder()
+        if isStrict, bundleJob.beginIfWorthwhile() { return .taken }
         if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax) || queueCommands() {
             return reader.pendingBytes == 0 ? .takenAll : .taken
+        }
+        if mustNextCommandWait() {
+            nextJob = Barrier()
+            return .blocked
         }
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }
@@ -257,7 +254,7 @@ final class RedisConversation: Conversation {
             complete(sequence, of: series, with: outcome)
         case .bundle:
             answers.answer(sequence) { _, _ in }
-            order.onOutcome(outcome, servedBy: server)
+            bundleJob.onOutcome(outcome, servedBy: server)
         case .question(let handle):
             answers.answer(sequence) { _, _ in }
             handle(outcome)

@@ -107,7 +107,7 @@ final class RetryGuard {
     // MARK: Shedding
 
     private func shedOverdueInput() {
-        guard conversation.hasUntakenInput || conversation.nextJob is HeldWrite, let connection,
+        guard conversation.hasUntakenInput || conversation.nextJob is DeferredCommand, let connection,
             loop.turnTime >= connection.lastRead + Self.inputAgeMax
         else { return }
         shedRead = connection.lastRead

@@ -17,6 +17,8 @@ package struct Lane: Hashable, Sendable {
     @inline(__always)
     package init(ofToken token: UInt64) { rawValue = UInt16(truncatingIfNeeded: token &>> Self.shift) }
 
+    package var index: Int { Int(rawValue) }
+
     @inline(__always)
     func packed(with number: UInt64) -> UInt64 { UInt64(rawValue) &<< Self.shift | number }
 

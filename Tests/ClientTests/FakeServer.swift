@@ -16,6 +16,7 @@ final class FakeServer: Sendable {
 
     private struct State {
         var lines: [String] = []
+        var orderRequests = 0
         var connections: [Int32] = []
         var isStopped = false
     }
@@ -60,6 +61,8 @@ final class FakeServer: Sendable {
     var address: String { "127.0.0.1:\(port)" }
     /// Every request that came, over all connections, except those of the client itself.
     var lines: [String] { state.withLock { $0.lines } }
+    /// How many requests asked for per-key order. `lines` has them without that field.
+    var orderRequests: Int { state.withLock { $0.orderRequests } }
 
     /// As if its process had ended: no port, no connections.
     func stop() {
@@ -89,7 +92,9 @@ final class FakeServer: Sendable {
             guard count > 0 else { return }
             buffer += piece[..<count]
             while let end = buffer.firstIndex(of: 0x0A) {
-                let line = String(decoding: buffer[..<end], as: UTF8.self)
+                let sent = String(decoding: buffer[..<end], as: UTF8.self)
+                let line = sent.replacing(#","pipeline_order":"per-key""#, with: "")
+                if line != sent { state.withLock { $0.orderRequests += 1 } }
                 buffer.removeFirst(end + 1)
                 if !line.contains("STATUS"), !FakeServer.asksForSlots(line) { state.withLock { $0.lines.append(line) } }
                 let isOwn = FakeServer.asksForSlots(line)

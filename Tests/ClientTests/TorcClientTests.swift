@@ -52,6 +52,13 @@ final class TorcClientTests: XCTestCase {
         XCTAssertEqual(server.lines, [#"{"type":"GET","key":"k"}"#])
     }
 
+    func test_aConnection_asksOnceForOrderPerKey() async throws {
+        let server = try serve { _ in Canned.value("hello") }
+        let client = try client([server])
+        for key in ["a", "b"] { _ = try await client.get(key) }
+        XCTAssertEqual(server.orderRequests, 1)
+    }
+
     func test_get_notFound_isNil() async throws {
         let value = try await client([try serve { _ in Canned.error("key not found") }]).get("k")
         XCTAssertNil(value)

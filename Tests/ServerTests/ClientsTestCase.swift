@@ -37,6 +37,7 @@ class ClientsTestCase: XCTestCase {
         let sink = TestSink(clients)
         clients.requests = sink
         clients.desk = sink
+        clients.pipelineOrder = .perKey
         self.clients = clients
         self.sink = sink
         listener = try Listener(loop, on: try XCTUnwrap(SocketAddress(ip: "127.0.0.1", port: 0)))

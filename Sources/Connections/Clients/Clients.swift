@@ -26,6 +26,8 @@ package final class Clients {
             for connection in connections { connection.conversation.followLayout() }
         }
     }
+    /// The order of connections that have not chosen one.
+    package var pipelineOrder: PipelineOrder = .strict
     /// True if the ring is one shard that is about to split.
     package var isSplitDue: Bool = false
     /// Nil before the node has started and after it has stopped.
@@ -110,6 +112,7 @@ package final class Clients {
         let (place, firstSequence) = places.take()
         let connection = ClientConnection(stream, clients: self, place: place, conversation(kind, place, firstSequence))
         places.fill(place, with: connection)
+        requests?.onConnectionOpened(token: ClientToken(place: place, sequence: firstSequence).rawValue)
         if kind == .resp { redisServer.onAdmitted(connection, asReplica: asReplica) }
         connection.start(firstBytes: firstBytes)
     }

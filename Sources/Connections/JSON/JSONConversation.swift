@@ -15,11 +15,13 @@ final class JSONConversation: Conversation {
     private var plain = LookAhead()
     private var ahead = JSONLookAhead()
     private var answers: AnswerQueue<JSONRequest>
-    private let reads: OpenReads = OpenReads()
-    /// The sequence of a command that may block or use several slots, or of a write that `reads` holds. Later requests wait for its answer.
+    private var order: ConnectionOrder = ConnectionOrder(comparesKeys: true)
+    /// Nil follows the ring.
+    private var pipelineOrder: PipelineOrder?
+    /// The latest request, if it has to wait for earlier ones.
+    private var held: (sequence: UInt64, request: ConnectionOrder.Request, submit: () -> Void)?
+    /// The sequence of a command that may block. Later requests wait for its answer.
     private var waiter: UInt64?
-    /// Sends that command, if it has to wait until all before it are answered.
-    private var sendWaiter: (() -> Void)?
     private var isLoggingIn = false
 
     init(clients: Clients, place: Int, firstSequence: UInt64, parser: JSONRequestParser) {
@@ -37,6 +39,11 @@ final class JSONConversation: Conversation {
         ahead.resolve(in: clients.layout)
         plain.removeAll()
         plain.database = clients.layout.zero
+        followOrder()
+    }
+
+    private func followOrder() {
+        order.follow(isStrict: (pipelineOrder ?? clients.pipelineOrder) == .strict, isOneLog: clients.layout == .oneShard)
     }
 
     var speaks: ProtocolKind { .json }
@@ -44,7 +51,7 @@ final class JSONConversation: Conversation {
     var answerBytes: Int { answers.bytes }
     var hasOutput: Bool { answers.hasOutput }
     var output: Output { answers.output }
-    var isBlocked: Bool { waiter != nil || isLoggingIn }
+    var isBlocked: Bool { waiter != nil || held != nil || isLoggingIn }
     private var commandToken: UInt64? { waiter.map { ClientToken(place: place, sequence: $0).rawValue } }
     var nextSequence: UInt64 { answers.tail }
     var isWaiting: Bool { commandToken.flatMap { clients.requests?.isWaiting($0) } == true }
@@ -68,6 +75,7 @@ final class JSONConversation: Conversation {
 
     func takeNext(openMax: Int) -> ConversationStep {
         guard !isBlocked else { return .blocked }
+        followOrder()
         // The plain route echoes the name of an entry as its key, which is right in a sharded database 0 only.
         if ahead.isEmpty, plain.database == .zero, plain.look(into: reader), takePlain(openMax: openMax) {
             return reader.pendingBytes == 0 ? .takenAll : .taken
@@ -114,7 +122,7 @@ final class JSONConversation: Conversation {
         let count = plain.hand(
             to: clients, from: reader, gets: .quorum, writes: .quorum,
             token: ClientToken(place: place, sequence: answers.tail).rawValue,
-            admit: { reads.admit($0, behind: answers.sequences) }
+            admit: { order.admit($0, behind: answers.sequences) }
         ) { request, reception in
             if isFree {
                 if case .answered(let answer) = reception {
@@ -129,12 +137,10 @@ final class JSONConversation: Conversation {
             case .answered(let answer):
                 answers.appendAnswer { writer.write(answer, key: request.key, into: &$0.bytes) }
             case .unconfirmed(let answer):
-                reads.note(request, behind: answers.sequences)
                 found = answers.append(JSONRequest(request), behind: found) {
                     writer.write(answer, key: request.key, into: &$0.bytes)
                 }
             case .underWay:
-                reads.note(request, behind: answers.sequences)
                 _ = answers.append(JSONRequest(request))
                 return answers.count < openMax
             }
@@ -147,9 +153,12 @@ final class JSONConversation: Conversation {
     }
 
     private func submit(_ request: JSONRequest, _ slot: Slot) {
+        if let chosen = request.pipelineOrder {
+            pipelineOrder = chosen
+            followOrder()
+        }
         if let rights = plain.rights, isDenied(request, by: rights) { return }
         if case .command(let words) = request.kind { return submit(words, of: request) }
-        let open: Range<UInt64> = answers.sequences
         let token = ClientToken(place: place, sequence: answers.append(request)).rawValue
         switch request.kind {
         case .command: break
@@ -158,13 +167,16 @@ final class JSONConversation: Conversation {
             let name = request.database.name(of: request.key)
             let question: Operation = operation.question(about: name, of: request.database, in: slot, seen: request.seenInSlot)
             let own: RequestName? = request.name.map(ownName)
-            let spansSlots: Bool =
-                if case .batch = operation { request.database == .zero && !operation.isOf(slot) } else { false }
-            reads.note(question, key: name, in: slot, behind: open)
-            guard spansSlots || reads.holds(question, key: name, in: slot, behind: open) else {
-                return clients.submit(question, key: name, slot: slot, consistency: request.consistency, name: own, token: token)
+            var ordered: ConnectionOrder.Request = ConnectionOrder.Request(isWrite: operation.isWrite, in: slot)
+            if case .batch = operation {
+                if request.database == .zero, !operation.isOf(slot) {
+                    ordered = ConnectionOrder.Request(isWrite: operation.isWrite, in: nil)
+                }
+                ordered.item = nil
+            } else {
+                ordered.item = request.key.withUnsafeBytes(XXH3.hash)
             }
-            sendAlone { [unowned clients] in
+            send(ordered, mayPass: request.consistency == .one && !operation.isWrite) { [unowned clients] in
                 clients.submit(question, key: name, slot: slot, consistency: request.consistency, name: own, token: token)
             }
         case .status: clients.ask(token) { $0.requestStatus(token: token) }
@@ -182,34 +194,42 @@ final class JSONConversation: Conversation {
             var request = request
             // The key gives the slot under which the client tracks the versions it has seen.
             request.key = command.key ?? []
-            let open: Range<UInt64> = answers.sequences
-            let sequence = answers.append(request)
-            let send: () -> Void = { [unowned self, request] in
+            let sequence: UInt64 = answers.append(request)
+            if command.mayWait || command.info.usesFunctions { waiter = sequence }
+            send(orderRequest(of: command)) { [unowned self, request] in
                 clients.submit(
                     command, consistency: request.consistency, name: request.name.map(ownName), rights: plain.rights,
                     token: ClientToken(place: place, sequence: sequence).rawValue)
             }
-            let mayHideKeys: Bool = command.database == .zero && (command.info.usesFunctions || command.info.hasHiddenKeys)
-            if command.spansSlots || mayHideKeys || reads.holds(words, in: command.database, behind: open) {
-                return sendAlone(send)
-            }
-            if !command.isWrite, let slot = command.slot {
-                reads.note(.procedure(command.procedure), key: [], in: slot, behind: open)
-            }
-            if command.mayWait || command.info.usesFunctions { waiter = sequence }
-            send()
         } catch {
             complete(answers.append(request), with: error.outcome, servedBy: clients.node)
         }
     }
 
-    /// Runs the latest request after all earlier ones, and before all later ones. Only requests of one slot keep their order by themselves.
-    private func sendAlone(_ send: @escaping () -> Void) {
-        (waiter, sendWaiter) = (answers.tail - 1, send)
-        sendWaiterIfFirst()
+    private func orderRequest(of command: LoneCommand) -> ConnectionOrder.Request {
+        let mayHideKeys: Bool = command.database == .zero && (command.info.usesFunctions || command.info.hasHiddenKeys)
+        let slot: Slot? = command.spansSlots || mayHideKeys || command.info.mayRelocate ? nil : command.slot
+        var request: ConnectionOrder.Request = order.request(
+            isWrite: command.isWrite, in: slot, isScript: !command.info.kind.isData)
+        request.item = command.info.hasOneKey ? command.key?.withUnsafeBytes(XXH3.hash) : nil
+        return request
     }
 
-    private func sendWaiterIfFirst() { if sendWaiter != nil, answers.oldest == waiter { sendWaiter.take()?() } }
+    /// Sends the latest request as soon as `order` admits it.
+    /// - Parameter mayPass: true for a read from any copy, which keeps no order.
+    private func send(_ request: ConnectionOrder.Request, mayPass: Bool = false, _ submit: @escaping () -> Void) {
+        let open: Range<UInt64> = answers.oldest..<answers.tail - 1
+        guard mayPass || order.admits(request, behind: open) else { return held = (open.upperBound, request, submit) }
+        order.note(request, behind: open)
+        submit()
+    }
+
+    private func sendHeld() {
+        guard let (sequence, request, submit) = held, order.admits(request, behind: answers.oldest..<sequence) else { return }
+        held = nil
+        order.note(request, behind: answers.oldest..<sequence)
+        submit()
+    }
 
     private func refuse(_ error: JSONRequestError) {
         answers.appendAnswer { JSONResponseWriter.write(error, node: clients.node, into: &$0.bytes) }
@@ -219,7 +239,8 @@ final class JSONConversation: Conversation {
 
     func obey(_ rights: Rights?) -> Bool {
         plain.rights = rights
-        return waiter.flatMap { answers.waiting($0) }.flatMap { rights?.denial(of: Demand.all(of: $0)) } == nil
+        return (held?.sequence ?? waiter).flatMap { answers.waiting($0) }.flatMap { rights?.denial(of: Demand.all(of: $0)) }
+            == nil
     }
 
     @inline(never)
@@ -257,11 +278,11 @@ final class JSONConversation: Conversation {
         answers.answer(sequence) { request, output in
             JSONResponseWriter.write(outcome, to: request, node: server, into: &output.bytes)
         }
-        sendWaiterIfFirst()
+        sendHeld()
     }
 
     func confirm(_ sequence: UInt64) -> Int {
-        defer { sendWaiterIfFirst() }
+        defer { sendHeld() }
         return answers.confirm(sequence)
     }
 
@@ -269,7 +290,7 @@ final class JSONConversation: Conversation {
         answers.answer(sequence) { request, output in
             JSONResponseWriter.write(status: text, to: request, node: clients.node, into: &output.bytes)
         }
-        sendWaiterIfFirst()
+        sendHeld()
     }
 
     func refuse(_ sequence: UInt64, _ reason: String) {
@@ -277,7 +298,7 @@ final class JSONConversation: Conversation {
             JSONResponseWriter.write(
                 JSONRequestError(JSONFault(reason), id: request.id), node: clients.node, into: &output.bytes)
         }
-        sendWaiterIfFirst()
+        sendHeld()
     }
 }
 

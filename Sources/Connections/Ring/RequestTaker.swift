@@ -13,6 +13,7 @@ package protocol RequestTaker: AnyObject {
         _ operation: Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64, request: ClientRequest?)
     func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64)
     func giveBack(_ procedure: Procedure, in slot: Slot)
+    func onConnectionOpened(token: UInt64)
     func endWaiting(_ token: UInt64)
     func hasBlocked(_ token: UInt64) -> Bool
     func isWaiting(_ token: UInt64) -> Bool

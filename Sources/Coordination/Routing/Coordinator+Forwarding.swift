@@ -38,7 +38,8 @@ extension Coordinator {
     @inline(__always)
     private func append(_ request: RequestView, token: UInt64, to sent: SentRequests, epoch: Epoch) {
         let address: RequestRun.Address = RequestRun.Address(number: inFlight.next, epoch: epoch, lane: Lane(ofToken: token))
-        inFlight.append(sent.run.append(request, address), in: sent, token: token)
+        let predecessor: UInt64 = enterLine(of: token, for: request.slot, isWrite: request.isWrite)
+        inFlight.append(sent.run.append(request, address), in: sent, token: token, behind: predecessor)
     }
 
     /// Batches a write for a shard that this node leads, so that it can share a log entry. A lone node without a disk answers at once.
@@ -104,8 +105,14 @@ extension Coordinator {
     /// Delivers a batch of answers, from a peer or from this node.
     package func onResponses(_ run: ResponseRun, from node: NodeID) {
         run.forEach { number, answer in
+            if inFlight.isBehindAnother(number), case .view(let answer) = answer {
+                return onResponse(ForwardedResponse(number: number, result: .outcome(Outcome(answer))), from: node)
+            }
             guard let item = inFlight.remove(number) else { return }
-            if let request = item.request { forget(number, request) }
+            if let request = item.request {
+                forget(number, request)
+                repeatReads(behind: number, request)
+            }
             switch answer {
             case .view(let answer) where item.request?.onEnd != nil: item.request?.onEnd?(Outcome(answer))
             case .view(let answer): replies.answer(item.token, answer, servedBy: node)
@@ -119,6 +126,7 @@ extension Coordinator {
             }
             if let request = item.request { resumeBehind(request) }
         }
+        if !lines.held.isEmpty { releaseHeldReads() }
     }
 }
 

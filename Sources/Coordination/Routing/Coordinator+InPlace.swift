@@ -65,7 +65,9 @@ extension Coordinator {
             }
         }
         if !isBehind, gather(request, token: token) { return hear(request, .underWay) }
-        begin(request.operation, key: request.keyOfOperation, request.slot, request.consistency, token: token)
+        begin(
+            request.operation, key: request.keyOfOperation, request.slot, request.consistency, token: token,
+            isInLine: request.isInOrder)
         return hear(request, .underWay)
     }
 
@@ -75,11 +77,15 @@ extension Coordinator {
     private func read(
         _ request: RequestView, token: UInt64, _ reads: inout ReadGroup?, _ hear: (RequestView, Reception) -> Bool
     ) -> Bool? {
-        let group = reads ?? service.inPlaceReads.makeReadGroup(for: .coordinator)
+        // A group is confirmed as a whole, so none of its reads can be held.
+        let predecessor: UInt64 = lines.predecessor(in: Lane(ofToken: token), for: request.slot, isOneShard: isOneShard)
+        guard !inFlight.contains(predecessor) else { return nil }
+        let group: ReadGroup = reads ?? service.inPlaceReads.makeReadGroup(for: .coordinator)
         guard let takesMore = service.inPlaceReads.read(request, in: group, token: token, number: inFlight.next, hear) else {
             return nil
         }
         reads = group
+        group.setPredecessorOfLast(enterLine(of: token, for: request.slot, isWrite: false))
         reserved += 1
         inFlight.reserve()
         return takesMore
@@ -105,6 +111,7 @@ extension Coordinator {
 
     private func keep(_ request: RequestView, enteredAs entry: LogEntry, token: UInt64) {
         let number: UInt64 = inFlight.next
+        _ = enterLine(of: token, for: request.slot, isWrite: true)
         guard request.isCommand else {
             return inFlight.append(EnteredRequest(request, entry, token: token, deadline: nextDeadline))
         }
@@ -133,8 +140,10 @@ extension Coordinator {
         let item = group.items[index]
         // The group does not keep levels, and a read at `all` must not be answered early.
         let level: Consistency = service.earlyAnswers.asyncDatabases.mayHaveKeys(in: item.slot) ? .all : .quorum
-        return RequestInFlight(
+        let request: RequestInFlight = RequestInFlight(
             token: item.token, request: RequestID(origin: origin, number: item.number), slot: item.slot, key: group.key(index),
             operation: .get, consistency: level, deadline: group.since + replicator.settings.requestTimeout, isRetry: false)
+        (request.predecessor, request.wasResent) = (item.predecessor, true)
+        return request
     }
 }

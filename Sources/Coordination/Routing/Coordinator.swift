@@ -9,7 +9,7 @@ import TorcWire
 /// Invariant: a write keeps its request id through all retries, so it takes effect at most once. During a failover, clients see a delay.
 ///
 /// Invariant: a shard's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
-/// A resent read runs again, perhaps after later writes, so connections hold back those that it could see (`OpenReads`).
+/// A resent read runs again, so connections send no write behind it (`ConnectionOrder`), and later reads follow it (`ReadLines`).
 ///
 /// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
 /// moment every write with a client's id counts as a retry.
@@ -52,8 +52,9 @@ package final class Coordinator: LocalCoordinator {
     /// Requests that were handed back and are tried again soon.
     private var retryAt: [UInt64: Instant] = [:]
     var serial: SerialResends = SerialResends()
-    /// `ShardService.isOneShard` as of the last change of configurations.
-    private var wasOneShard: Bool = false
+    var lines: ReadLines = ReadLines()
+    /// The shape that the connections go by. It follows `ShardService.isOneShard` at the end of a turn.
+    package private(set) var isOneShard: Bool = false
     /// Called when the ring has become one shard, or several.
     package var onShapeChange: () -> Void = {}
     /// Called with a request's token when its leader's `running` restarts its timeout.
@@ -152,21 +153,25 @@ package final class Coordinator: LocalCoordinator {
             let outcome: Outcome = isRetry ? .unknown(lackOfRoom) : .busy(lackOfRoom)
             return conclude(token, operation, in: slot, consistency, with: outcome, servedBy: replicator.me.node)
         }
-        begin(operation, key: key, slot, consistency, token: token, as: request?.id, isRetry: isRetry)
+        let isInLine: Bool = (consistency != .one || operation.isWrite) && !operation.isAboutSlot
+        begin(operation, key: key, slot, consistency, token: token, as: request?.id, isRetry: isRetry, isInLine: isInLine)
     }
 
     var lackOfRoom: String { "this node has \(requestsInFlight) requests under way" }
 
-    /// - Parameter request: nil assigns a new id.
+    /// - Parameters:
+    ///   - request: nil assigns a new id.
+    ///   - isInLine: whether it is the next request of its connection (`ReadLines`).
     func begin(
         _ operation: Operation, key: [UInt8], _ slot: Slot, _ consistency: Consistency, token: UInt64,
-        as request: RequestID? = nil, isRetry: Bool = false
+        as request: RequestID? = nil, isRetry: Bool = false, isInLine: Bool = false
     ) {
         let number = inFlight.next
         let new = RequestInFlight(
             token: token, request: request ?? RequestID(origin: origin, number: number),
             slot: slot, key: key, operation: operation, consistency: consistency,
             deadline: nextDeadline, isRetry: isRetry)
+        if isInLine { new.predecessor = enterLine(of: token, for: slot, isWrite: new.isWrite) }
         inFlight.append(new)
         dispatch(number, new)
     }
@@ -195,13 +200,13 @@ package final class Coordinator: LocalCoordinator {
     /// Sends the request if it can, and then the requests that were stalled behind it.
     func dispatch(_ number: UInt64, _ request: RequestInFlight) {
         endRetry(number)
-        guard !serial.holds(number) else { return }
+        guard !serial.holds(number), request.heldAnswer == nil else { return }
         guard !isBehindAnother(number, request) else { return stall(number, request) }
         if send(number, request), request.isInOrder { resumeStalled(in: request.slot) }
     }
 
     /// Sends the slot's stalled requests, up to the first that still has to wait.
-    private func resumeStalled(in slot: Slot) {
+    func resumeStalled(in slot: Slot) {
         guard !stalled.isEmpty, case let shard = replicator.shard(of: slot), let waiting = stalled[shard],
             !replicator.isReconfigured(shard)
         else { return }
@@ -220,6 +225,7 @@ package final class Coordinator: LocalCoordinator {
     }
 
     private func stall(_ number: UInt64, _ request: RequestInFlight) {
+        guard request.heldAnswer == nil else { return }
         request.target = nil
         guard !serial.holds(number) else { return endStall(number, request) }
         guard request.isInOrder, case let shard = replicator.shard(of: request.slot), request.stalledIn != shard else { return }
@@ -249,6 +255,7 @@ package final class Coordinator: LocalCoordinator {
             number: number, request: request.request, slot: request.slot, epoch: epoch,
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
             consistency: request.consistency, key: request.key, operation: request.operation, lane: request.lane)
+        if request.sentEpoch > 0 { request.wasResent = true }
         request.target = server
         request.firstEpoch = message.firstEpoch
         request.openSends += 1
@@ -274,7 +281,7 @@ package final class Coordinator: LocalCoordinator {
 
     package func onResponse(_ response: ForwardedResponse, from node: NodeID) {
         let number = response.number
-        guard let request = inFlight[number] else { return }
+        guard let request = inFlight[number], request.heldAnswer == nil else { return }
         switch response.result {
         case .outcome(.busy(let reason)) where request.openSends > 1 && !request.readsSnapshot,
             .outcome(.full(let reason)) where request.openSends > 1:
@@ -289,7 +296,10 @@ package final class Coordinator: LocalCoordinator {
             if request.consistency == .one, request.isBehind(outcome), !replicator.has(.showWhatIsOlder) {
                 return askLeader(number)
             }
-            finish(number, with: outcome, servedBy: node)
+            guard inFlight.isBehindAnother(number) else { return finish(number, with: outcome, servedBy: node) }
+            let wasStalled: Bool = request.target == nil
+            hold(outcome, of: number, servedBy: node)
+            if wasStalled { resumeStalled(in: request.slot) }
         case .redirect(let configuration):
             // A request that is held after a split may wait for longer than shards remember ids, so it must not count as a retry.
             guard request.target == node || serial.holds(number) else { return }
@@ -319,9 +329,10 @@ package final class Coordinator: LocalCoordinator {
         dispatch(next, request)
     }
 
-    private func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
+    func finish(_ number: UInt64, with outcome: Outcome, servedBy node: NodeID) {
         guard let request = remove(number) else { return }
         if case .written(_, _, .reply(let reply?)) = outcome { fetched.note(reply, to: request) }
+        repeatReads(behind: number, request)
         complete(request, with: outcome, servedBy: node)
         resumeBehind(request)
     }
@@ -362,6 +373,7 @@ package final class Coordinator: LocalCoordinator {
     package func onTurn() {
         if !provisional.isEmpty { deliverProvisional() }
         if !outcomes.isEmpty { tellOutcomes() }
+        if !lines.held.isEmpty { releaseHeldReads() }
         if continuations.isAnyDue { continuations.sendDue() }
         if crossSlot.dueAt != nil { crossSlot.onTurn() }
         if bundles.dueAt != nil { bundles.startDue() }
@@ -369,7 +381,7 @@ package final class Coordinator: LocalCoordinator {
         if calls.subject != nil { endCallIfAnswered() } else if calls.isDue { timeCall() }
         if !serial.isEmpty { resend(serial.takeDue(now: replicator.now, isInFlight: inFlight.contains)) }
         guard replicator.isAnyReconfigured else { return }
-        if wasOneShard != service.isOneShard { followShape() }
+        if isOneShard != service.isOneShard { followShape() }
         let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
         routes.remove(changed)
         continuations.onRoutesChanged()
@@ -377,9 +389,9 @@ package final class Coordinator: LocalCoordinator {
     }
 
     private func followShape() {
-        wasOneShard = service.isOneShard
+        isOneShard = service.isOneShard
         onShapeChange()
-        guard !wasOneShard, !replicator.has(.resendTogetherAfterSplit) else { return }
+        guard !isOneShard, !replicator.has(.resendTogetherAfterSplit) else { return }
         let open: [UInt64] = inFlight.numbers { $0.onEnd == nil && $0.isInOrder }
         serial.begin(open.compactMap { number in inFlight[number].map { (number, $0.token) } })
         // The first of each line may use up a deadline of its own.
@@ -440,7 +452,9 @@ package final class Coordinator: LocalCoordinator {
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
         let clock: Instant = replicator.timeoutClock
-        for number in inFlight.numbers(dueBy: due, where: { clock >= $0.deadline || isHopeless($0) }) { giveUp(number) }
+        for number in inFlight.numbers(dueBy: due, where: { $0.heldAnswer == nil && (clock >= $0.deadline || isHopeless($0)) }) {
+            giveUp(number)
+        }
         awaitSilentLeaders(dueBy: due)
         for (number, time) in retryAt where now >= time { retryAt[number] = nil }
         resend(inFlight.waiting().filter { retryAt[$0] == nil })
@@ -448,8 +462,20 @@ package final class Coordinator: LocalCoordinator {
 
     /// When a turn is needed even if nothing happens.
     package var nextTurnAt: Instant? {
-        continuations.isAnyDue || ownWrites != nil || serial.isAnyDue(isInFlight: inFlight.contains)
+        continuations.isAnyDue || ownWrites != nil || lines.held.contains { !inFlight.isBehindAnother($0) }
+            || serial.isAnyDue(isInFlight: inFlight.contains)
             ? replicator.now
             : service.nextTurnAt.orEarlier(crossSlot.dueAt).orEarlier(bundles.dueAt).map { max(replicator.now, $0) }
+    }
+}
+
+extension Operation {
+    /// True for a question of a job, such as a page of SCAN, of which a connection has many open in no order.
+    fileprivate var isAboutSlot: Bool {
+        switch self {
+        case .query(.entries), .query(.entriesSince): false
+        case .query: true
+        default: false
+        }
     }
 }

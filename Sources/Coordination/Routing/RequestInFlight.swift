@@ -31,6 +31,12 @@ final class RequestInFlight {
     var stalledIn: ShardID?
     /// Gets the outcome of a request that has no client.
     var onEnd: ((Outcome) -> Void)?
+    /// The number of the request that this read must not pass, or 0 (`ReadLines`).
+    var predecessor: UInt64 = 0
+    /// What it has found while that one was in flight.
+    var heldAnswer: (outcome: Outcome, server: NodeID)?
+    /// True once it has been sent after an earlier attempt, whatever became of that.
+    var wasResent: Bool = false
 
     init(
         token: UInt64, request: RequestID, slot: Slot, key: [UInt8], operation: Operation,
@@ -114,6 +120,13 @@ final class RequestInFlight {
     func askLeader() {
         consistency = .quorum
         (target, firstEpoch, openSends) = (nil, nil, 0)
+    }
+
+    /// Forgets all attempts of a read.
+    /// - Parameter time: its earliest deadline.
+    func beginAgain(behind predecessor: UInt64, notBefore time: Instant) {
+        (target, firstEpoch, openSends, sentEpoch) = (nil, nil, 0, 0)
+        (self.predecessor, heldAnswer, wasResent, deadline) = (predecessor, nil, false, max(deadline, time))
     }
 
     /// The request's target has vanished, and the request may have crashed it.

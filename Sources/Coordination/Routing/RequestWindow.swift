@@ -48,6 +48,16 @@ struct RequestWindow<Element> {
         }
     }
 
+    /// Looks at an element without copying it.
+    @inline(__always)
+    func read<Result>(_ number: UInt64, _ body: (borrowing Element) -> Result) -> Result? {
+        if number >= base, number < next, let element = places[index(number)] { return body(element) }
+        return aside.isEmpty ? nil : aside[number].map { body($0) }
+    }
+
+    @inline(__always)
+    func contains(_ number: UInt64) -> Bool { read(number) { _ in } != nil }
+
     /// For an element that will stay long: it no longer keeps the window open.
     mutating func setAside(_ number: UInt64) { if let element = removePlaced(number) { aside[number] = element } }
 

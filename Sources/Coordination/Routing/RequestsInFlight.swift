@@ -9,13 +9,13 @@ import TorcReplication
 struct RequestsInFlight {
     private enum Item {
         /// Forwarded in a batch, at offset `place`.
-        case sent(SentRequests, place: Int, token: UInt64)
+        case sent(SentRequests, place: Int, token: UInt64, predecessor: UInt64)
         case entered(EnteredRequest)
         case opened(RequestInFlight)
 
         func isDue(by time: Instant) -> Bool {
             switch self {
-            case .sent(let sent, _, _): sent.deadline <= time
+            case .sent(let sent, _, _, _): sent.deadline <= time
             case .entered(let request): request.deadline <= time
             case .opened: true
             }
@@ -31,8 +31,8 @@ struct RequestsInFlight {
     var count: Int { items.count }
 
     mutating func append(_ request: RequestInFlight) { items.append(.opened(request)) }
-    mutating func append(_ place: Int, in sent: SentRequests, token: UInt64) {
-        items.append(.sent(sent, place: place, token: token))
+    mutating func append(_ place: Int, in sent: SentRequests, token: UInt64, behind predecessor: UInt64 = 0) {
+        items.append(.sent(sent, place: place, token: token, predecessor: predecessor))
     }
     mutating func append(_ request: EnteredRequest) { items.append(.entered(request)) }
 
@@ -54,7 +54,7 @@ struct RequestsInFlight {
     /// - Returns: its token, and its `RequestInFlight` if it has one; nil if it was already answered.
     mutating func remove(_ number: UInt64) -> (token: UInt64, request: RequestInFlight?)? {
         switch items.remove(number) {
-        case .sent(_, _, let token): (token, nil)
+        case .sent(_, _, let token, _): (token, nil)
         case .entered(let request): (request.token, nil)
         case .opened(let request): (request.token, request)
         case nil: nil
@@ -76,20 +76,39 @@ struct RequestsInFlight {
     /// The request's target and deadline; nil if it is answered or stalled.
     func whereabouts(_ number: UInt64) -> (node: NodeID, deadline: Instant)? {
         switch items[number] {
-        case .sent(let sent, _, _): (sent.node, sent.deadline)
+        case .sent(let sent, _, _, _): (sent.node, sent.deadline)
         case .entered(let request): (me, request.deadline)
         case .opened(let request): request.target.map { ($0, request.deadline) }
         case nil: nil
         }
     }
 
-    func contains(_ number: UInt64) -> Bool { items[number] != nil }
+    func contains(_ number: UInt64) -> Bool { items.contains(number) }
+
+    /// 0 if it follows no request, and nil if it is not in flight.
+    @inline(__always)
+    func predecessor(of number: UInt64) -> UInt64? {
+        items.read(number) {
+            switch $0 {
+            case .sent(_, _, _, let predecessor): predecessor
+            case .entered: 0
+            case .opened(let request): request.predecessor
+            }
+        }
+    }
+
+    /// Whether it is a read whose predecessor is in flight.
+    @inline(__always)
+    func isBehindAnother(_ number: UInt64) -> Bool { predecessor(of: number).map { $0 != 0 && contains($0) } ?? false }
 
     private func opened(_ item: Item) -> RequestInFlight? {
         switch item {
-        case .sent(let sent, let place, let token): RequestInFlight(token: token, sent, at: place)
-        case .entered(let request): RequestInFlight(request, at: me)
-        case .opened(let request): request
+        case .sent(let sent, let place, let token, let predecessor):
+            let request: RequestInFlight? = RequestInFlight(token: token, sent, at: place)
+            request?.predecessor = predecessor
+            return request
+        case .entered(let request): return RequestInFlight(request, at: me)
+        case .opened(let request): return request
         }
     }
 }

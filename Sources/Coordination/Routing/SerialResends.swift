@@ -41,6 +41,15 @@ struct SerialResends {
         }
     }
 
+    mutating func renumber(_ pairs: [(old: UInt64, new: UInt64)]) {
+        guard !isEmpty else { return }
+        let numbers: [UInt64: UInt64] = Dictionary(pairs.map { ($0.old, $0.new) }) { $1 }
+        for (old, new) in pairs where held.remove(old) != nil { held.insert(new) }
+        for index in lines.indices {
+            lines[index].rest = ArraySlice(lines[index].rest.map { (numbers[$0.number] ?? $0.number, $0.token) })
+        }
+    }
+
     mutating func onEscalated(_ token: UInt64) { if !isEmpty { escalated.insert(token) } }
     mutating func onConcluded(_ token: UInt64) { if !escalated.isEmpty { escalated.remove(token) } }
 

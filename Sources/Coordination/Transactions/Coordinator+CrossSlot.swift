@@ -18,7 +18,9 @@ extension Coordinator {
     /// way the first one took.
     func goesToAnchor(_ operation: Operation, isNamed: Bool) -> Bool {
         guard !operation.isStep else { return false }
-        return service.isOneShard || isNamed && operation.isWrite && !replicator.has(.retryPastTheAnchor)
+        // A connection that has not heard of a split yet sends later requests behind this one, so it must stay in their line.
+        let isToldOfOneShard: Bool = isOneShard && !replicator.has(.spanBeforeAnnouncedSplit)
+        return service.isOneShard || isToldOfOneShard || isNamed && operation.isWrite && !replicator.has(.retryPastTheAnchor)
     }
 
     /// Carries out the commands as one transaction. The outcome is `refused(.otherSlot)` if nothing was done, because they have to be sent

@@ -207,6 +207,9 @@ package enum Defect: String, CaseIterable, Sendable {
     case trustScripts = "trust-scripts"
     case passOpenBundles = "pass-open-bundles"
     case writePastOpenReads = "write-past-open-reads"
+    case passRequestsOfFormerShape = "pass-requests-of-former-shape"
+    case answerReadsInAnyOrder = "answer-reads-in-any-order"
+    case spanBeforeAnnouncedSplit = "span-before-announced-split"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

@@ -2,6 +2,7 @@
 enum JSONFieldName: UInt8 {
     case type, key, value, timestamp, id, consistency, ttl, encoding
     case by, offset, expect, `if`, ifAbsent, ifPresent, keepTTL, get, client, seq, retry, database, user, password
+    case pipelineOrder
     case version, status, error, node, length, old, oldVersion, seen
 
     /// Nil for a field that is not known.
@@ -36,6 +37,7 @@ enum JSONFieldName: UInt8 {
         case .database: "database"
         case .user: "user"
         case .password: "password"
+        case .pipelineOrder: "pipeline_order"
         case .version: "version"
         case .status: "status"
         case .error: "error"
@@ -63,6 +65,7 @@ enum JSONFieldName: UInt8 {
         case 9: text[0] == UInt8(ascii: "t") ? .timestamp : .ifAbsent
         case 10: .ifPresent
         case 11: text[0] == UInt8(ascii: "c") ? .consistency : .oldVersion
+        case 14: .pipelineOrder
         default: nil
         }
     }

@@ -29,6 +29,8 @@ package struct JSONRequest: Equatable, Sendable {
     package var name: RequestName?
     /// What the client has seen, where it wants reads at `one` not to go back behind that; nil: it did not say.
     package var seen: SeenVersions?
+    /// The order that its connection is to keep from this request on; nil leaves that as it is.
+    package var pipelineOrder: PipelineOrder?
 
     package init(
         kind: Kind, key: [UInt8] = [], consistency: Consistency = .quorum, id: [UInt8]? = nil,

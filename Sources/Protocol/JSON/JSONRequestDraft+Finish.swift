@@ -13,9 +13,11 @@ extension JSONRequestDraft {
             if database != nil, parser == nil { throw JSONFault("database stands in the batch, not in its writes") }
             let items = verb == .batch ? try items(parser) : []
             let kind = items.isEmpty ? try kind() : .operation(.batch(items))
-            return JSONRequest(
+            var request: JSONRequest = JSONRequest(
                 kind: kind, key: items.first?.key ?? key ?? [], consistency: consistency, id: id, name: try requestName(),
                 seen: seen, database: parser?.layout.resolve(database ?? .zero) ?? .zero)
+            request.pipelineOrder = pipelineOrder
+            return request
         } catch {
             throw JSONRequestError(error, id: id, key: key)
         }

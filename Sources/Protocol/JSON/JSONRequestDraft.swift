@@ -44,6 +44,7 @@ struct JSONRequestDraft {
     /// Its type ends in `_IN_DATABASE`.
     var needsDatabase = false
     var seen: SeenVersions?
+    var pipelineOrder: PipelineOrder?
     private var names = JSONFieldNames()
 
     mutating func take(_ field: JSONField, in bytes: Span<UInt8>) {
@@ -83,6 +84,7 @@ struct JSONRequestDraft {
         case .get: answersOld = try flag(field, .get, bytes)
         case .offset: offset = try count(field, .offset, bytes)
         case .database: try readDatabase(field, bytes)
+        case .pipelineOrder: try readPipelineOrder(field, bytes)
         case .seen: try readSeen(field, bytes)
         case .client: try readClient(field, bytes)
         case .seq: sequence = try count(field, .seq, bytes)
@@ -136,6 +138,11 @@ struct JSONRequestDraft {
         }
         if field.kind == .string { _ = try field.decode(in: bytes) }
         id = JSONText.copy(bytes, field.value)
+    }
+
+    private mutating func readPipelineOrder(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {
+        pipelineOrder = PipelineOrder(rawValue: String(decoding: try field.text(named: .pipelineOrder, in: bytes), as: UTF8.self))
+        guard pipelineOrder != nil else { throw JSONFault("pipeline_order is strict or per-key") }
     }
 
     private mutating func readConsistency(_ field: JSONField, _ bytes: Span<UInt8>) throws(JSONFault) {

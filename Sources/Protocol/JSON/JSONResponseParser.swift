@@ -46,8 +46,7 @@ package struct JSONResponseParser {
             case .oldVersion: response.oldVersion = try text(field, bytes, name)
             case .seen: response.seen = try field.text(named: name, in: bytes)
             case .database, .user, .password, .consistency, .ttl, .by, .offset, .expect, .if, .ifAbsent, .ifPresent, .keepTTL,
-                .get, .client, .seq,
-                .retry:
+                .get, .client, .seq, .retry, .pipelineOrder:
                 break
             }
         }

@@ -25,7 +25,7 @@ package final class CommandInfo: Sendable {
     /// The distance between two of its keys, if keys and their values fill all arguments; otherwise 1.
     package let keyStep: Int
     /// Whether it may name a second database: MOVE, COPY and SWAPDB.
-    let mayRelocate: Bool
+    package let mayRelocate: Bool
     /// FLUSHDB, FLUSHALL and SWAPDB.
     package let replacesDatabases: Bool
     /// Whether it creates nothing but strings, and neither waits nor replies in pieces.
@@ -39,9 +39,7 @@ package final class CommandInfo: Sendable {
     /// Whether it is the same among other commands of a procedure as by itself.
     package let isForSeries: Bool
     /// Whether its only key is its first argument.
-    private let hasOneKey: Bool
-    /// Whether it touches only keys that the number of its arguments locates.
-    private let hasFixedKeys: Bool
+    package let hasOneKey: Bool
     /// The argument that says how many keys follow, if it has no others.
     private let keyCountIndex: Int?
     /// XREAD and XREADGROUP.
@@ -66,7 +64,6 @@ package final class CommandInfo: Sendable {
         mayWait = page.flags.contains("blocking")
         hasOneKey =
             !page.flags.contains("movablekeys") && page.keys.count == 1 && page.keys[0].first == 1 && page.keys[0].last == 0
-        hasFixedKeys = kind.isData && !page.keys.isEmpty && page.keys.allSatisfy { $0.search == .fixed }
         keyCountIndex = page.keys.count == 1 && page.keys[0].search == .counted ? page.keys[0].first : nil
         readsStreams = page.keys.first?.search == .streams
         isForScripts = !page.flags.contains("noscript")
@@ -177,16 +174,6 @@ package final class CommandInfo: Sendable {
 
     private static func onlyStream(in words: UnsafeBufferPointer<UnsafeRawBufferPointer>) -> UnsafeRawBufferPointer? {
         words.firstIndex { $0.means("streams") } == words.count - 3 ? words[words.count - 2] : nil
-    }
-
-    /// Whether all keys that a command may touch pass the test; false if finding them takes more than a look.
-    func allKeys(of words: UnsafeBufferPointer<UnsafeRawBufferPointer>, satisfy test: (UnsafeRawBufferPointer) -> Bool) -> Bool {
-        guard hasFixedKeys, words.count > 1 else { return false }
-        if hasOneKey { return test(words[1]) }
-        return page.keys.allSatisfy { keys in
-            let range: Range<Int> = keys.fixedWords(among: words.count)
-            return stride(from: range.lowerBound, to: range.upperBound, by: keys.step).allSatisfy { test(words[$0]) }
-        }
     }
 
     /// The keys of a command.

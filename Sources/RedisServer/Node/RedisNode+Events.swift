@@ -18,7 +18,7 @@ extension RedisNode {
 
     package func onSettings(_ parameters: Parameters, in layout: DatabaseLayout, asyncDatabases: AsyncDatabases) {
         onParameters(parameters)
-        pipelineOrder = redirects ? .perKey : parameters.pipelineOrder
+        clients.pipelineOrder = parameters.pipelineOrder
         earlyWrites.databases = asyncDatabases
     }
 

@@ -25,7 +25,7 @@ package final class RedisNode {
     /// True if the node answers MOVED for slots that it does not lead, as in Redis Cluster.
     package var redirects: Bool = false { didSet { updateTakesPlain() } }
     /// The order of connections that have not chosen one.
-    var pipelineOrder: PipelineOrder = .perKey
+    var pipelineOrder: PipelineOrder { redirects ? .perKey : clients.pipelineOrder }
     var settings: EffectiveSettings = EffectiveSettings()
     /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
     package var answersClusterProbes: Bool = false

@@ -78,14 +78,17 @@ final class CommandSeries: RedisJob {
     /// Removes the first `count` commands, which have been answered.
     /// - Returns: whether others are to be sent now.
     func pass(_ count: Int) -> Bool {
-        if count < procedure.commands.count {
-            // If the first command did not run, it must be sent alone.
-            let (first, rest) = procedure.split(at: max(count, 1))
-            (procedure, later) = count == 0 ? (first, rest) : (rest, nil)
-            return true
+        var whole: Procedure = procedure
+        if let later = later.take() {
+            (whole.commands, whole.scripts) = (whole.commands + later.commands, whole.scripts + later.scripts)
         }
-        guard let next = later.take() else { return false }
-        procedure = next
+        guard count < whole.commands.count else { return false }
+        let rest: Procedure = whole.split(at: count).1
+        // If the first command did not run, it must be sent alone. Reads go without the writes behind them, or their replies would be logged.
+        let readCount: Int = rest.commands.prefix { CommandTable.find($0).map { $0.kind.isData && !$0.isWrite } == true }.count
+        let (next, others): (Procedure, Procedure) = rest.split(
+            at: count == 0 ? 1 : rest.isWrite && readCount > 0 ? readCount : .max)
+        (procedure, later) = (next, others.commands.isEmpty ? nil : others)
         return true
     }
 

@@ -124,11 +124,12 @@ extension RedisConversation {
     }
 
     func submit(_ prepared: PreparedProcedure, to slot: Slot) {
-        guard mustRunAlone(prepared, in: slot) else { return send(prepared, to: slot) }
-        runAlone { $0.send(prepared, to: slot) }
-    }
-
-    private func send(_ prepared: PreparedProcedure, to slot: Slot) {
+        let request: ConnectionOrder.Request = orderRequest(of: prepared, in: slot)
+        guard order.admits(request, behind: answers.sequences) else {
+            return schedule(DeferredCommand { $0.submit(prepared, to: slot) })
+        }
+        if request.slot == nil, !order.isOneLog { seen?.seeUnknown() }
+        order.note(request, behind: answers.sequences)
         FlushWatch.observe(prepared, of: self)
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
         let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite

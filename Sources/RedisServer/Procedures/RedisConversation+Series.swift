@@ -18,14 +18,28 @@ extension RedisConversation {
         }
         if info.isOnStrings, sendBurst(from: command, info, to: slot) { return }
         let series = CommandSeries(command, info, script, in: slot, of: self)
-        if info.handsOver || info.hasHiddenKeys, !session.isInOneLog, perKeyOrder.sendInOrder(series, info) { return }
-        if !info.isOnStrings, mayGather, mayContinue(in: slot) {
-            gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll }
+        let wasHeld: Bool = isResuming && series.procedure.isWrite
+        if !session.isInOneLog, !redis.redirects, info.hasHiddenKeys || info.handsOver && wasHeld && !isStrict {
+            return sendAlone(series, info)
         }
-        // `order` cannot look at a script with many or large arguments.
-        if series.isJob || script != nil && isStrict { job = series }
+        if !info.isOnStrings, mayGather, mayContinue(in: slot) {
+            gather(into: series) { count, isAll in count >= Self.seriesCountMin || isAll || wasHeld }
+        }
+        if series.isJob { job = series }
         series.begin(self)
         if let script { paceScripts(sent: script.text.count, awaitsFirstRun: false) }
+    }
+
+    /// Under `per-key`, a push waits for the writes before it. That would cost a round of syncs for each job of a pipeline, so the rest of
+    /// the pipeline becomes one transaction.
+    private func sendAlone(_ series: CommandSeries, _ info: CommandInfo) {
+        if info.hasHiddenKeys { seen?.seeUnknown() }
+        if info.handsOver, mayGather {
+            series.procedure.spansSlots = true
+            gather(into: series) { count, _ in count >= Self.seriesCountMin }
+            series.procedure.spansSlots = series.procedure.commands.count > 1
+        }
+        schedule(series)
     }
 
     var mayGather: Bool { reader.pendingBytes > 0 && session.takesPlain && redis.takesPlain && seen == nil }
@@ -64,7 +78,7 @@ extension RedisConversation {
     /// Sends a command on strings together with the rest of its pipeline, as one procedure.
     /// - Returns: false if they are no burst, and nothing was done.
     func sendBurst(from command: RESPCommand, _ info: CommandInfo, to slot: Slot) -> Bool {
-        let wasHeld: Bool = session.consistency != .one && HeldWrite.isResuming(in: self)
+        let wasHeld: Bool = session.consistency != .one && info.isWrite && isResuming
         guard mayBeBurst || wasHeld, mayGather, info.isForSeries, command.size < Limits.largeValueBytes else { return false }
         let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
         gather(into: series) { count, isAll in wasHeld || count >= Self.seriesCountMin && isAll }
@@ -113,7 +127,7 @@ extension RedisConversation {
             guard places.count + 1 < Self.seriesCountMax, offset + scriptBytes < Self.seriesBytesMax,
                 let info = CommandTable.find(command),
                 info.isForSeries, info.accepts(count: command.count), takesWrites || !info.isWrite,
-                fits(command, info, in: series), !HeldWrite.mustWait(command, of: self),
+                fits(command, info, in: series), admits(command),
                 session.rights?.denial(of: command, at: info.place, in: session.database) == nil
             else { return false }
             var script: Script?
@@ -146,7 +160,7 @@ extension RedisConversation {
     private func fits(_ command: RESPCommand, _ info: CommandInfo, in series: CommandSeries) -> Bool {
         if session.hasOneLog, session.database == .zero { return true }
         guard let slot = try? info.slot(of: command, in: session.database) else { return false }
-        return series.procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info, in: slot)
+        return series.procedure.spansSlots ? info.kind.isData && !info.mayWait : slot == series.slot && mayJoin(info)
     }
 
     func complete(_ sequence: UInt64, of series: CommandSeries, with outcome: Outcome) {

@@ -22,7 +22,7 @@ extension TorcNode {
 
     /// Connections go by what the ring is now: one shard, or several.
     private func followLayout() {
-        clients.layout = ringNode.layout == .single ? .single : ringNode.service.isOneShard ? .oneShard : .sharded
+        clients.layout = ringNode.layout == .single ? .single : ringNode.coordinator.isOneShard ? .oneShard : .sharded
     }
 
     /// While none are published writes note none.

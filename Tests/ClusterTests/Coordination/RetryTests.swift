@@ -341,7 +341,7 @@ final class RetryTests: XCTestCase {
         XCTAssertEqual(number(try answer(.add(1), at: sleeper, as: named(2))), Int64(sum) + 1)
     }
 
-    /// This is why a connection holds such a write back (`OpenReads`).
+    /// This is why a connection holds such a write back (`ConnectionOrder`).
     func test_read_whoseAnswerIsLost_isResentAndSeesALaterWrite() throws {
         let (leader, host) = (try primary(), try others()[0])
         _ = try answer(.add(1), at: host)

@@ -5,7 +5,7 @@ import XCTest
 @testable import TorcRedisServer
 @testable import TorcServer
 
-/// No route hands a write to the coordinator while a read of its key is open.
+/// No route hands a write to the coordinator while a read is open.
 final class HeldWriteTests: RedisTestCase {
     private func arrays(_ pipeline: String) -> String {
         pipeline.split(separator: ";").map { line in
@@ -30,15 +30,16 @@ final class HeldWriteTests: RedisTestCase {
         }
     }
 
-    func test_write_waitsForAnOpenReadOfItsKey_andForNoOther() throws {
+    func test_write_waitsForEveryOpenRead() throws {
+        clients.pipelineOrder = .strict
         let pipelines = [
             "GET k; SET X 1", "GET k; DEL X", "STRLEN k; SET X 1", "STRLEN k; INCR X", "GET k; MULTI; INCR X; EXEC",
             "MULTI; GET k; EXEC; SET X 1", "EXISTS k k; DEL X X",
         ]
-        for (layout, database) in [(DatabaseLayout.oneShard, 0), (.oneShard, 1), (.sharded, 0), (.sharded, 1)] {
+        for (layout, database) in [(DatabaseLayout.oneShard, 0), (.oneShard, 1), (.sharded, 1)] {
             clients.layout = layout
             for pipeline in pipelines {
-                for (key, expected) in [("k", "r w"), ("other", "rw")] {
+                for (key, expected) in [("k", "r w"), ("other", "r w")] {
                     let text = pipeline.replacingOccurrences(of: " X", with: " \(key)")
                     let inline = text.replacingOccurrences(of: "; ", with: "\r\n") + "\r\n"
                     XCTAssertEqual(try rounds(of: arrays(text), in: database), expected, "\(text), \(layout), \(database)")
@@ -49,23 +50,22 @@ final class HeldWriteTests: RedisTestCase {
     }
 
     func test_write_waitsForAReadThatAwaitsItsConfirmation() throws {
+        clients.layout = .oneShard
         sink.valueTogether = { _, _ in .some([1]) }
         let client = try connect()
         client.send(arrays("GET k"))
         run { !self.sink.groups.isEmpty }
         client.send(arrays("SET other 1; SET k 1"))
-        run { !self.sink.pending.isEmpty }
-        run(turns: 5)
-        XCTAssertEqual(sink.pending.map(\.key), [Array("other".utf8)])
+        run(turns: 20)
+        XCTAssertEqual(sink.pending.count, 0)
         clients.confirm(try XCTUnwrap(sink.groups.keys.first))
-        sink.answerAll(outcome)
-        run { self.sink.pending.map(\.key) == [Array("k".utf8)] }
+        run { self.sink.pending.map(\.operation.isWrite) == [true] }
     }
 
-    func test_series_endsBeforeAWriteThatMustWait() throws {
+    func test_writesBehindARead_goAsOneSeries() throws {
         clients.layout = .oneShard
-        let pushes = String(repeating: "LPUSH l x;", count: 8)
-        XCTAssertEqual(try rounds(of: arrays("GET k;" + pushes + "DEL k")), "rw w")
+        let removals = String(repeating: "HDEL h x;", count: 8)
+        XCTAssertEqual(try rounds(of: arrays("GET k;" + removals + "DEL k")), "r w")
     }
 
     func test_commandsThatGoInParts_keepTheOrderOfEachPart() throws {
@@ -82,15 +82,16 @@ final class HeldWriteTests: RedisTestCase {
         }
     }
 
-    func test_jsonWrite_waitsForAnOpenReadOfItsKey_andForNoOther() throws {
+    func test_jsonWrite_waitsForEveryOpenRead_orPerKeyForThoseOfItsKey() throws {
         let reads = [
             #"{"type":"GET","key":"k"}"#, #"{"type":"GET","key":"k","consistency":"all"}"#,
             #"{"type":"COMMAND","command":["STRLEN","k"]}"#,
         ]
         for read in reads {
-            for (key, expected) in [("k", "r w"), ("other", "rw")] {
+            for (key, order, expected) in [("other", "strict", "r w"), ("k", "per-key", "r w"), ("other", "per-key", "rw")] {
+                let read = read.dropLast() + #","pipeline_order":"\#(order)"}"#
                 for write in [#""SET","key":"\#(key)","value":"1""#, #""COMMAND","command":["INCR","\#(key)"]"#] {
-                    XCTAssertEqual(try rounds(of: "\(read)\n{\"type\":\(write)}\n", in: nil), expected, read + write)
+                    XCTAssertEqual(try rounds(of: "\(read)\n{\"type\":\(write)}\n", in: nil), expected, "\(read) \(write)")
                 }
             }
         }

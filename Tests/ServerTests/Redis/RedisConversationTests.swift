@@ -48,10 +48,11 @@ final class RedisConversationTests: RedisTestCase {
     func test_commands_areSubmittedInTheirOrder_withoutWaitingForAnswers() throws {
         clients.layout = .oneShard
         let client = try connect()
-        for number in 0..<100 { client.send("SET {t}\(number) x\r\nGET {t}\(number)\r\n") }
+        for number in 0..<100 { client.send("SET {t}\(number) x\r\n") }
+        for number in 0..<100 { client.send("GET {t}\(number)\r\n") }
         run { self.sink.pending.count == 200 }
-        XCTAssertEqual(sink.pending.map(\.key), (0..<200).map { Array("{t}\($0 / 2)".utf8) })
-        XCTAssertEqual(sink.pending.map(\.operation.isWrite), (0..<200).map { $0.isMultiple(of: 2) })
+        XCTAssertEqual(sink.pending.map(\.key), (0..<200).map { Array("{t}\($0 % 100)".utf8) })
+        XCTAssertEqual(sink.pending.map(\.operation.isWrite), (0..<200).map { $0 < 100 })
     }
 
     func test_commandOfSeveralSlots_whereOnePartFails_saysSo_andTheNextIsAnswered() throws {

@@ -22,6 +22,8 @@ package final class ReadGroup: AwaitsRound {
         let spare: Int
         /// Where its key ends in `keys`.
         let keyEnd: Int
+        /// The number of the request before it on its connection, for a coordinator of this node.
+        package fileprivate(set) var predecessor: UInt64 = 0
     }
 
     let origin: Origin
@@ -58,6 +60,8 @@ package final class ReadGroup: AwaitsRound {
                 keyEnd: keys.count))
         size += bytes
     }
+
+    package func setPredecessorOfLast(_ number: UInt64) { items[items.count - 1].predecessor = number }
 
     /// Removes reads from a peer's group, and returns them.
     func removeAll(but stays: (Item) -> Bool) -> [Item] {

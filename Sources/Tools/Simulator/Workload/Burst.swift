@@ -6,33 +6,46 @@ import TorcModel
 struct Burst {
     let client: Int
     let ledger: Int
-    /// The slot's epoch when it began, where the node that was asked was its primary: no request goes twice as long
-    /// as that lasts.
-    let epoch: Epoch?
+    private let tokens: [UInt64]
+    private var order: ConnectionOrder = ConnectionOrder()
+    private var sentCount: Int = 0
+    private var hasEnded: [Bool]
     /// How long the list was, as each answer says.
     private var lengths: [Int?]
     private var pieces: [Int]
     private(set) var missing: Int
 
     /// - Parameter pieces: of each request how many bytes it appends; 0: it reads.
-    init(client: Int, ledger: Int, epoch: Epoch?, pieces: [Int]) {
+    init(client: Int, ledger: Int, tokens: [UInt64], pieces: [Int]) {
         self.client = client
         self.ledger = ledger
-        self.epoch = epoch
+        (self.tokens, hasEnded) = (tokens, Array(repeating: false, count: tokens.count))
         self.pieces = pieces
         lengths = Array(repeating: nil, count: pieces.count)
         missing = pieces.count
     }
 
+    /// - Returns: the tokens of the requests that may be sent now.
+    mutating func takeAdmitted(in slot: Slot) -> ArraySlice<UInt64> {
+        let first: Int = sentCount
+        while sentCount < tokens.count {
+            let open: Range<UInt64> = UInt64(hasEnded[..<sentCount].firstIndex(of: false) ?? sentCount)..<UInt64(sentCount)
+            let request: ConnectionOrder.Request = ConnectionOrder.Request(isWrite: pieces[sentCount] > 0, in: slot)
+            guard order.admits(request, behind: open) else { break }
+            order.note(request, behind: open)
+            sentCount += 1
+        }
+        return tokens[first..<sentCount]
+    }
+
     mutating func end(_ place: Int, length: Int?) {
+        hasEnded[place] = true
         lengths[place] = length
         missing -= 1
     }
 
-    /// - Parameter wasQuiet: whether each request went once: else a read may show what was sent behind it, since a burst
-    ///   goes to the coordinator without `OpenReads`.
     /// - Returns: what is wrong; nil: nothing.
-    func problem(wasQuiet: Bool) -> String? {
+    func problem() -> String? {
         var most = -1
         for (place, length) in lengths.enumerated() {
             guard let length else { continue }
@@ -43,7 +56,7 @@ struct Burst {
             guard isAppend else { continue }
             most = length
             let seenBefore = zip(lengths, pieces).prefix(place).compactMap { $1 == 0 ? $0 : nil }.max() ?? 0
-            guard !wasQuiet || seenBefore <= length - pieces[place] else {
+            guard seenBefore <= length - pieces[place] else {
                 return "a read shows what was sent behind it, by request \(place): \(words)"
             }
         }

@@ -17,6 +17,10 @@ final class CrossSlotWorkload: SideWorkload {
         let began: Instant
         /// Makes the key, the length and the last number of each observation of the reply's numbers.
         let triples: ([Int]) -> [Int]
+        /// Set if a bare GET of this key stands for the procedure, unless that is in a bundle.
+        var bareKey: [UInt8]?
+
+        var mayJoinBundle: Bool { !procedure.spansSlots || procedure.lossesMax > 1 }
     }
 
     static let slots: [Slot] = (0..<4).map { Slot(key: Array(key($0).utf8)) }
@@ -97,6 +101,10 @@ final class CrossSlotWorkload: SideWorkload {
     /// The integers and strings of a reply, in their order. Nil if it has none, or has an error.
     private static func values(of outcome: Outcome?) -> [Substring]? {
         let lines: [Substring] = lines(of: outcome)
+        if outcome == .notFound { return ["0", "0"] }
+        if case .found(let entry) = outcome {
+            return ["\(entry.value.count)", Substring(decoding: entry.value.suffix(digits), as: UTF8.self)]
+        }
         guard outcome?.procedureReply != nil, !lines.contains(where: { $0.first == "-" }) else { return nil }
         return lines.filter { $0.first != "*" && $0.first != "$" }.map { $0.first == ":" ? $0.dropFirst() : $0 }
     }
@@ -117,14 +125,16 @@ final class CrossSlotWorkload: SideWorkload {
         }
     }
 
-    /// Each names the keys of one slot.
     func beginStepsOfPipeline(using random: inout Random) -> [Step] {
         // Only commands of one slot are open together, so every third pipeline keeps to the two keys of one.
         let slot: Int? = random.chance(permille: 333) ? Int.random(in: 0..<4, using: &random) : nil
         let keys: [Int] = slot.map { [$0, $0 + 4] } ?? Array(0..<Self.keyCount)
         return (0..<Int.random(in: 2...8, using: &random)).map { _ in
-            let (key, kind): (Int, Int) = (keys.randomElement(using: &random) ?? 0, Int.random(in: 0..<5, using: &random))
-            return kind == 0 ? beginScript(from: key) : beginObserving([key], appends: kind % 2)
+            let (key, kind): (Int, Int) = (keys.randomElement(using: &random) ?? 0, Int.random(in: 0..<8, using: &random))
+            guard kind > 0 else { return beginScript(from: key) }
+            var step: Step = beginObserving(kind == 1 ? [key, (key + 1) % Self.keyCount] : [key], appends: kind < 5 ? 1 : 0)
+            if kind >= 6 { step.bareKey = Array(Self.key(key).utf8) }
+            return step
         }
     }
 

@@ -5,7 +5,7 @@ import TorcModel
 ///
 /// The script raises a number that stands in several keys of both databases, and begins in either. So a reader finds one number, and no
 /// two scripts answer with the same. A write to database 0 follows each script on its connection. In a ring of one shard it must
-/// take effect after the script; across shards that is the job of `OrderGate`, which `PipelineWorkload` checks.
+/// take effect after the script; across shards that is the job of `ConnectionOrder`, which `PipelineWorkload` checks.
 final class DatabaseLockWorkload: SideWorkload {
     private static let databases: [Database] = [Database(number: 23), Database(number: 24)]
     static let slots: [Slot] = databases.compactMap(\.slot)

@@ -4,7 +4,7 @@ import TorcModel
 import TorcRedis
 
 /// One connection after another that sends a pipeline over the keys of `CrossSlotWorkload`, to one node and under the server's own
-/// `OrderGate` and `OpenReads`. The history orders each command after those before it in its pipeline.
+/// `ConnectionOrder`. The history orders each command after those before it in its pipeline.
 final class PipelineWorkload: SideWorkload {
     private struct Command {
         let step: CrossSlotWorkload.Step
@@ -12,13 +12,14 @@ final class PipelineWorkload: SideWorkload {
     }
 
     private unowned let crossSlot: CrossSlotWorkload
-    private var gate: OrderGate = OrderGate()
-    private var reads: OpenReads = OpenReads()
+    private var order: ConnectionOrder = ConnectionOrder()
     private var commands: [Command] = []
     private var sentCount: Int = 0
     private var openCount: Int = 0
     private var node: SimulatedNode?
     private var isTaking: Bool = false
+    /// The upper bits of its tokens. Other clients have lower lanes.
+    private static let lane: UInt64 = 1_000 << Workload.tokenBits
     /// The time of the plan's last broken connection.
     private var breaksEnd: Instant = .zero
 
@@ -37,32 +38,33 @@ final class PipelineWorkload: SideWorkload {
         world.schedule(after: clients.random.duration(in: .zero ... .milliseconds(300))) { [unowned self] in
             guard !clients.isStopped else { return }
             guard let chosen = world.servingNodes.randomElement(using: &clients.random) else { return sendPipeline() }
-            (node, gate, reads, sentCount) = (chosen, OrderGate(), OpenReads(), 0)
-            reads.comparesSlots = true
+            (node, order, sentCount) = (chosen, ConnectionOrder(), 0)
             #if DEFECTS
-                (gate.defect, reads.defect) = (world.settings.replication.defect, world.settings.replication.defect)
+                order.defect = world.settings.replication.defect
             #endif
             commands = crossSlot.beginStepsOfPipeline(using: &clients.random).map { Command(step: $0) }
-            takeCommands()
+            goOn()
         }
     }
 
-    private func takeCommands() {
-        guard !isTaking else { return }
+    private func takeCommands(isOneShard: Bool) {
+        guard !isTaking, !commands.isEmpty else { return }
         isTaking = true
         defer { isTaking = false }
         while sentCount < commands.count {
+            order.follow(isStrict: true, isOneLog: isOneShard)
             let next: CrossSlotWorkload.Step = commands[sentCount].step
+            let slot: Slot? = next.procedure.spansSlots ? nil : next.slot
+            let request: ConnectionOrder.Request = order.request(
+                isWrite: next.procedure.isWrite, in: slot, isScript: !next.procedure.scripts.isEmpty)
             // The rest of a pipeline may not have arrived yet.
-            let mayBundle: Bool = sentCount + 1 < commands.count && clients.random.chance(permille: 500)
-            switch gate.admit(
-                to: next.slot, isScript: !next.procedure.scripts.isEmpty, hasOpenRequests: openCount > 0, mayBundle: mayBundle)
-            {
-            case .wait: return
-            case .send where reads.holds(.procedure(next.procedure), key: [], in: next.slot, behind: openSequences): return
-            case .send: sendNext()
-            case .bundle(let unitsMax): return sendBundle(unitsMax: unitsMax)
+            let bundled: Int = commands[sentCount...].prefix { $0.step.mayJoinBundle }.count
+            if bundled > 1, clients.random.chance(permille: 500), let unitsMax = order.offerBundle(behind: openSequences) {
+                return sendBundle(unitsMax: min(unitsMax, bundled))
             }
+            guard order.admits(request, behind: openSequences) else { return }
+            order.note(request, behind: openSequences)
+            sendNext()
         }
         if openCount == 0 { finish() }
     }
@@ -73,22 +75,19 @@ final class PipelineWorkload: SideWorkload {
 
     private func sendNext() {
         let (index, step): (Int, CrossSlotWorkload.Step) = (sentCount, commands[sentCount].step)
-        reads.note(.procedure(step.procedure), key: [], in: step.slot, behind: openSequences)
         (sentCount, openCount) = (sentCount + 1, openCount + 1)
-        if !step.procedure.isWrite, let next = commands.dropFirst(sentCount).first?.step, next.procedure.isWrite,
-            next.slot == step.slot
-        {
-            breakLink(toLeaderOf: step.slot)
-        }
-        clients.send(atOnceTo: node) { coordinator, token in
-            coordinator.submit(.procedure(step.procedure), key: [], slot: step.slot, consistency: .quorum, token: token)
+        if sentCount < commands.count, clients.random.chance(permille: 300) { breakLink(toLeaderOf: step.slot) }
+        clients.send(inTurnOf: node) { node, token in
+            let (operation, key): (Operation, [UInt8]) = step.bareKey.map { (.get, $0) } ?? (.procedure(step.procedure), [])
+            guard token % 2 == 0 || !node.take(operation, key, in: step.slot, .quorum, token: token | Self.lane) else { return }
+            node.process?.coordinator.submit(operation, key: key, slot: step.slot, consistency: .quorum, token: token | Self.lane)
         } hear: { [unowned self] in
             (commands[index].outcome, openCount) = (.some($0), openCount - 1)
             goOn()
         }
     }
 
-    /// The plan's own breaks hardly ever lose the answer to a read that has a write behind it, so one is aimed at that moment.
+    /// The plan's own breaks hardly ever lose the answer to a request that has another behind it, so one is aimed at that moment.
     private func breakLink(toLeaderOf slot: Slot) {
         guard let node, let leader = world.servingNodes.first(where: { $0.process?.replicator.replica(slot).leadership != nil }),
             leader !== node, case let delay = clients.random.duration(in: .zero...world.settings.latency.upperBound * 2),
@@ -106,11 +105,11 @@ final class PipelineWorkload: SideWorkload {
         )
         all.isWrite = units.contains { commands[$0].step.procedure.isWrite }
         guard let bundle = CommandBundle(all) else { return world.fail(.serializable, "a pipeline makes no bundle") }
-        gate.onBundleSent()
-        clients.send(atOnceTo: node) { [mayShare = gate.isBundlingWell] coordinator, token in
-            coordinator.submit(bundle, mayShare: mayShare, token: token)
+        order.onBundleSent()
+        clients.send(inTurnOf: node) { [mayShare = order.isBundlingWell] node, token in
+            node.process?.coordinator.submit(bundle, mayShare: mayShare, token: token | Self.lane)
         } hear: { [unowned self] outcome in
-            gate.onBundleEnded(unitCount: units.count, isDeclined: outcome == .refused(.otherSlot))
+            order.onBundleEnded(unitCount: units.count, isDeclined: outcome == .refused(.otherSlot))
             if outcome != .refused(.otherSlot) { note(outcome, of: units) }
             goOn()
         }
@@ -126,8 +125,22 @@ final class PipelineWorkload: SideWorkload {
         sentCount = units.upperBound
     }
 
-    /// A server takes up the next commands in the same turn or a later one.
-    private func goOn() { world.schedule(after: .zero) { [unowned self] in if !commands.isEmpty { takeCommands() } } }
+    /// A server takes up the next commands within a turn, by the shape that its coordinator has announced. A node that ends before that
+    /// turn never takes them up, so the client looks again later.
+    private func goOn() {
+        world.schedule(after: .zero) { [unowned self, node] in
+            guard node === self.node, !commands.isEmpty else { return }
+            guard let node, node.isUp else { return takeCommands(isOneShard: false) }
+            var hasRun: Bool = false
+            node.receive { [unowned self] process in
+                hasRun = true
+                guard node === self.node else { return }
+                if openCount == 0 { process.coordinator.onConnectionOpened(token: Self.lane) }
+                takeCommands(isOneShard: process.coordinator.isOneShard)
+            }
+            world.schedule(after: .milliseconds(500)) { [unowned self] in if !hasRun { goOn() } }
+        }
+    }
 
     /// A command whose outcome is unknown may take effect at any later time, so it orders nothing.
     private func finish() {

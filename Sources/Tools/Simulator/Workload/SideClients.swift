@@ -63,14 +63,12 @@ final class SideClients {
         }
     }
 
-    /// Sends a request on a connection to that node, behind those that were sent on it before.
-    func send(
-        atOnceTo node: SimulatedNode?, _ submit: @escaping (Coordinator, UInt64) -> Void, hear: @escaping (Outcome?) -> Void
-    ) {
+    /// Submits a request within a turn of that node.
+    func send(inTurnOf node: SimulatedNode?, _ submit: (SimulatedNode, UInt64) -> Void, hear: @escaping (Outcome?) -> Void) {
         guard let node, node.isUp else { return hear(nil) }
         token += 1
         pending[token] = (node.number, hear)
-        node.receive { [token] in submit($0.coordinator, token) }
+        submit(node, token)
     }
 
     /// Sends requests to one node in one turn, each without waiting for the one before.

@@ -171,6 +171,8 @@ final class Workload {
         // Each client is a connection of its own (`Lane`).
         let sent: UInt64 = token | UInt64(item.client) << Self.tokenBits
         node.receive { [self] process in
+            // The first lane is shared with all other workloads, so it keeps no order.
+            if item.client > 0, item.burst?.place ?? 0 == 0 { process.coordinator.onConnectionOpened(token: sent) }
             // Half of all reads, and of the writes that nobody sends again, as those of pipelines come.
             if token % 2 == 0 || item.burst.map({ sharesEntries(burst: $0.number) }) == true,
                 item.operation == .get || item.isSentOnce, item.plan.kind != .getInSession,
@@ -326,7 +328,7 @@ final class Workload {
             }
         }
         if result != nil { copyLate(item) }
-        if let burst = item.burst { ended(burst, result, begunAt: item.begin) } else { next(item.client) }
+        if let burst = item.burst { ended(burst, result) } else { next(item.client) }
     }
 
     /// Once in a while a sending was stuck on its way, and arrives long after its retry was answered.

@@ -33,7 +33,7 @@ package final class World {
     private(set) lazy var cache: CacheWorkload? = settings.cachePolicy.map { CacheWorkload(self, policy: $0) }
     private(set) lazy var tracking: TrackingWorkload? = settings.hasTracking ? TrackingWorkload(self) : nil
     private(set) lazy var crossSlot: CrossSlotWorkload? = settings.hasCrossSlot ? CrossSlotWorkload(self) : nil
-    /// A ring that never splits has no `OrderGate`.
+    /// A ring that never splits has no bundles.
     private(set) lazy var pipelines: PipelineWorkload? =
         settings.layout == .oneShard ? nil : crossSlot.map { PipelineWorkload(self, beside: $0) }
     private(set) lazy var backups: BackupWorkload? = settings.hasCrossSlot || settings.hasRelocations ? BackupWorkload(self) : nil

@@ -4,14 +4,12 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Keeps the order of a connection's commands in a ring of several shards (docs/design/parallel-commit.md#order).
+/// Sends the commands that a connection has waiting as one bundle, in a ring of several shards (docs/design/parallel-commit.md#order).
 ///
-/// `OrderGate` says when a command may be taken up. The commands that have arrived meanwhile go together as one bundle. They stay in the
-/// input until it is answered, so a bundle that the ring declines costs only time.
-final class StrictOrder: RedisJob {
+/// They stay in the input until it is answered, so a bundle that the ring declines costs only time.
+final class BundleJob: RedisJob {
     /// The owner.
     private unowned(unsafe) let conversation: RedisConversation
-    private var gate: OrderGate = OrderGate()
     /// The bundle that is under way.
     private var scan: PipelineScan?
     /// Why the input behind that bundle is to be dropped.
@@ -19,41 +17,24 @@ final class StrictOrder: RedisJob {
 
     init(of conversation: RedisConversation) { self.conversation = conversation }
 
-    /// The one slot that the open requests can touch; nil if they may touch any.
-    var openSlot: Slot? { gate.openSlot }
-
-    /// - Returns: nil if the next command may be taken up in the usual way, with those behind it that are for the same slot.
-    func takeNext() -> ConversationStep? {
-        guard conversation.reader.pendingBytes > 0 else { return nil }
-        let (next, isIdle): (NextCommand, Bool) = (nextCommand, conversation.answers.isEmpty)
-        let mayBundle: Bool = isIdle && !next.isLast && mayBundle
-        switch gate.admit(to: next.slot, isScript: next.isScript, hasOpenRequests: !isIdle, mayBundle: mayBundle) {
-        case .send: return nil
-        case .wait:
-            conversation.nextJob = Barrier()
-            return .blocked
-        case .bundle(let unitsMax):
-            scan = PipelineScan(of: conversation, unitsMax: unitsMax)
-            guard scan != nil else { return nil }
-            conversation.begin(self)
-            return .taken
-        }
+    /// - Returns: false if the next command has to be taken up by itself.
+    func beginIfWorthwhile() -> Bool {
+        guard conversation.answers.isEmpty, mayBundle, hasSeveralCommands,
+            let unitsMax = conversation.order.offerBundle(behind: conversation.answers.sequences)
+        else { return false }
+        scan = PipelineScan(of: conversation, unitsMax: unitsMax)
+        guard scan != nil else { return false }
+        conversation.begin(self)
+        return true
     }
 
-    /// Its slot is nil if it names keys of several, or may use keys that it does not name.
-    private typealias NextCommand = (slot: Slot?, isScript: Bool, isLast: Bool)
-
-    private var nextCommand: NextCommand {
-        let home: Slot? = conversation.session.database.slot
-        var next: NextCommand = (home, false, false)
-        _ = conversation.reader.showWords(behind: 0) { arguments, resp in
-            next.isLast = resp.count == conversation.reader.pendingBytes
-            guard let info = CommandTable.find(arguments[0]), info.accepts(count: arguments.count) else { return false }
-            if case .script = info.kind { next.isScript = true }
-            if home == nil, info.keepsToItsSlot { next.slot = info.evidentSlot(of: arguments, in: .zero) }
-            return true
+    private var hasSeveralCommands: Bool {
+        var isLast: Bool = conversation.reader.pendingBytes == 0
+        _ = conversation.reader.showWords(behind: 0) { _, resp in
+            isLast = resp.count == conversation.reader.pendingBytes
+            return false
         }
-        return next
+        return !isLast
     }
 
     private var mayBundle: Bool {
@@ -65,10 +46,10 @@ final class StrictOrder: RedisJob {
 
     func begin(_ conversation: RedisConversation) {
         guard let bundle = scan?.bundle else { return }
-        gate.onBundleSent()
+        conversation.order.onBundleSent()
         let since: UInt64 = conversation.clients.loop.now
         let token: ClientToken = ClientToken(place: conversation.place, sequence: conversation.answers.append(.bundle))
-        conversation.clients.submit(bundle, mayShare: gate.isBundlingWell, token: token.rawValue)
+        conversation.clients.submit(bundle, mayShare: conversation.order.isBundlingWell, token: token.rawValue)
         // The first command stands for all in the slow log.
         _ = conversation.reader.showWords(behind: 0) { _, resp in
             conversation.timer.time(resp, since: since)
@@ -80,7 +61,7 @@ final class StrictOrder: RedisJob {
         guard let scan = scan.take() else { return }
         defer { if let reason = dropReason.take() { conversation.dropInput(reason) } }
         let isDeclined: Bool = outcome == .refused(.otherSlot)
-        gate.onBundleEnded(unitCount: scan.unitCount, isDeclined: isDeclined)
+        conversation.order.onBundleEnded(unitCount: scan.unitCount, isDeclined: isDeclined)
         guard !isDeclined else { return conversation.end {} }
         consume(scan)
         let slot: Slot = scan.bundle.slots[scan.bundle.anchor]
