@@ -14,6 +14,8 @@ package final class CommandRunner: ProcedureRunner {
     }
 
     let lua: Lua
+    /// Functions have an interpreter of their own, so that scripts cannot push a library and its variables out of the cache.
+    let libraries: Lua
     /// What PUBLISH answers in a script; the message leaves later.
     package var subscriberCount: (_ channel: [UInt8], _ isSharded: Bool) -> Int = { _, _ in 0 }
     /// Answers a script's command about the node, such as INFO. Nil if scripts cannot call it.
@@ -35,11 +37,12 @@ package final class CommandRunner: ProcedureRunner {
     private var editing: Context?
     private lazy var probing = ProcedureRun(of: self, on: nil)
 
-    package init() { (lua, gate) = (Lua(), nil) }
+    package init() { (lua, libraries, gate) = (Lua(), Lua(), nil) }
 
     /// A runner for the thread of a long command. It reaches the node of `other` through `gate`.
     package init(like other: CommandRunner, behind gate: Gate) {
-        (lua, self.gate, pieceBytes) = (Lua(bytesMax: Lua.memoryBytesMax), gate, other.pieceBytes)
+        (lua, libraries) = (Lua(bytesMax: Lua.memoryBytesMax), Lua(bytesMax: Lua.memoryBytesMax))
+        (self.gate, pieceBytes) = (gate, other.pieceBytes)
         subscriberCount = { [count = other.subscriberCount] channel, isSharded in gate.pass { count(channel, isSharded) } ?? 0 }
         report = { [ask = other.report] kind, command, version in gate.pass { ask(kind, command, version) } ?? nil }
         log = { [write = other.log] line, level in gate.pass { write(line, level) } }
@@ -47,7 +50,7 @@ package final class CommandRunner: ProcedureRunner {
 
     package func makeRunner(behind gate: Gate) -> any ProcedureRunner { CommandRunner(like: self, behind: gate) }
 
-    package var memoryBytes: Int { lua.memoryBytes }
+    package var memoryBytes: Int { lua.memoryBytes + libraries.memoryBytes }
 
     package func run(_ procedure: Procedure, on view: any SlotView) throws(OperationFault) -> [UInt8] {
         try run(on: view).run(procedure, seed: view.draw())

@@ -17,17 +17,18 @@ extension ProcedureRun {
         // Lua copies its arguments.
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
-        script = (start, !kind.isReadOnly && !text.isReadOnly)
+        script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false)
         // A SELECT in a script ends with it.
         let database: Database = context.database
         defer { (script, context.database) = (nil, database) }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
-        let end = try runner.lua.run(
+        let end = try (kind.isFunction ? runner.libraries : runner.lua).run(
             text, isFunction: kind.isFunction, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)),
             for: self)
         if end.hasExceeded { leaveLoop() }
-        if !end.hasReturned {
+        // As in Redis, a script that raises an error keeps its writes. It loses them if Redis would have let it go on.
+        if !end.hasReturned, end.hasExceeded || share.isUsedUp || neededSlot != nil || script?.hasMetLimit == true {
             reply.truncate(to: published)
             view?.undo(to: start)
         }
@@ -60,6 +61,7 @@ extension ProcedureRun {
             draft.forget(start, within: script.start)
         } catch {
             refuse(error, from: start)
+            if error.isLimitOfTorc { self.script?.hasMetLimit = true }
             // The error may come of a page that has not been fetched. It would end the script before it has shown what else it needs.
             if draft.isGuess {
                 beginReply(version)

@@ -8,7 +8,7 @@ typealias Words = UnsafeBufferPointer<Bytes>
 
 /// Runs procedures on one view, one after the other.
 ///
-/// Invariant: a command that fails, or a script that does not come to its end, has written nothing and published nothing. Other commands of
+/// Invariant: a command that fails, or a script that is killed or ended by a limit, has written nothing and published nothing. Other commands of
 /// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
 final class ProcedureRun {
     /// The work of a command beside what its handler counts.
@@ -35,8 +35,8 @@ final class ProcedureRun {
     /// Its reply is that of the latest command.
     let context: Context
     var reply = ProcedureReply()
-    /// Of the script that runs: where it began, and whether it may write.
-    var script: (start: Draft.Mark, mayWrite: Bool)?
+    /// Of the script that runs: where it began, whether it may write, and whether a limit has refused one of its commands.
+    var script: (start: Draft.Mark, mayWrite: Bool, hasMetLimit: Bool)?
     /// True once the running script may add data to a database that is over its `maxmemory`.
     var scriptIgnoresMaxmemory: Bool = false
     /// Of who sent the procedure; nil: he may do everything.
@@ -282,6 +282,11 @@ final class ProcedureRun {
 extension RedisFault {
     var limit: OperationFault? {
         [.procedureTooLarge, .procedureTooSlow, .batchTooLarge].first { RedisFault($0) == self }
+    }
+
+    /// True for a limit of size or time, a full node, and a corrupt value.
+    var isLimitOfTorc: Bool {
+        limit != nil || self == .keyTooLong || self == .tooLong || self == RedisFault(.damaged) || bytes.starts(with: "OOM ".utf8)
     }
 }
 

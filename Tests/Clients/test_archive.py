@@ -183,7 +183,7 @@ class Restores(Base):
     def test_history_lists_the_flushes_of_scripts_that_took_effect(self):
         client = self.enterContext(connect(self.ring.nodes[1], db=3))
         with self.assertRaises(redis.ResponseError):
-            client.eval("redis.call('flushall') error('undone')", 0)
+            client.eval("redis.call('flushall') redis.call('get', string.rep('k', 70000))", 0)
         client.eval("redis.call('flushdb') redis.call('swapdb', 4, 5)", 0)
         client.function_load("#!lua name=tidy\nredis.register_function('tidy', function() return redis.call('flushdb') end)")
         torc(self.ring, "-database", 6, "FCALL", "tidy", 1, "key")

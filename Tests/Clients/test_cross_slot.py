@@ -261,7 +261,7 @@ class Behaviour(OnSharedRing):
                 with self.assertRaises(redis.ResponseError) if number % 2 else contextlib.nullcontext():
                     client.eval(script, 2, 'a', 'b', number % 2)
         with concurrent.futures.ThreadPoolExecutor(10) as pool: list(pool.map(add, range(10)))
-        self.assertEqual(self.client().mget('a', 'b'), [b'150' if targets.is_torc() else b'300'] * 2)
+        self.assertEqual(self.client().mget('a', 'b'), [b'300'] * 2)
 
     @unittest.skipUnless(targets.is_torc(), 'about Torc')
     def test_a_scan_of_many_keys_and_pages_takes_few_runs(self):

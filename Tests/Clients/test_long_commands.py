@@ -73,10 +73,10 @@ class LargeJobs(Case):
         self.assertEqual(client.eval("for i = 1, 40 do redis.call('SET', i, ARGV[1] .. i) end return 1", 0, value), 1)
         self.assertTrue(all(client.get(number) == value + b'%d' % number for number in range(1, 41)))
 
-    def test_a_long_script_that_fails_has_done_nothing(self):
+    def test_a_long_script_that_meets_a_limit_has_done_nothing(self):
         client = self.empty(1)
-        with self.assertRaisesRegex(redis.ResponseError, 'halfway'):
-            client.eval("for i = 1, 30000 do redis.call('SET', i, i) end error('halfway')", 0)
+        with self.assertRaisesRegex(redis.ResponseError, 'over the limit'):
+            client.eval("for i = 1, 30000 do redis.call('SET', i, i) end redis.call('GET', ('k'):rep(70000))", 0)
         self.assertEqual(client.dbsize(), 0)
 
     def test_a_script_without_keys_computes_before_it_finds_its_slot(self):

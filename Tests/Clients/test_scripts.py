@@ -15,16 +15,36 @@ from processes import stopped, until
 class Scripts(unittest.TestCase):
     def client(self, database, address=None): return self.enterContext(redis.Redis(*address or targets.addresses()[0], db=database))
 
-    def test_a_script_that_raises_an_error_leaves_nothing(self):
+    def test_a_script_that_raises_an_error_keeps_its_writes_unless_it_met_a_limit(self):
+        errors = ("error('no')", "redis.call('INCR', KEYS[1])", "redis.call('NOSUCH')")
+        limit = "redis.call('GET', string.rep('k', 70000))"
         for database in (0, 1):
-            for end in ("error('no')", "redis.call('INCR', KEYS[1])", "redis.call('NOSUCH')"):
+            for end in (*errors, limit):
                 with self.subTest(database=database, end=end):
-                    client, text = self.client(database), f"redis.call('SET', KEYS[1], 'new') {end}"
+                    client, text = self.client(database), f"redis.call('APPEND', KEYS[1], '+') {end}"
                     client.set('raised', 'old')
                     self.assertRaises(redis.ResponseError, client.eval, text, 1, 'raised')
                     replies = client.pipeline().append('raised', '<').eval(text, 1, 'raised').append('raised', '>').execute(False)
                     self.assertIsInstance(replies[1], redis.ResponseError)
-                    self.assertEqual(client.get('raised'), b'old<>')
+                    self.assertEqual(client.get('raised'), b'old<>' if end == limit else b'old+<+>')
+
+    def test_a_script_on_many_slots_that_raises_an_error_keeps_its_writes(self):
+        client, keys = self.client(0), [f'counted{number}' for number in range(20)]
+        for declared in (keys, []):
+            text = "for i = 0, 19 do redis.call('INCR', 'counted' .. i) end error('no')"
+            self.assertRaises(redis.ResponseError, client.eval, text, len(declared), *declared)
+        self.assertEqual(client.mget(keys), [b'2'] * 20)
+        client.delete(*keys)
+
+    def test_a_library_keeps_its_variables_while_many_scripts_come_and_go(self):
+        client = self.client(1)
+        client.function_load("#!lua name=kept\nlocal n = 0 redis.register_function('next', function() n = n + 1 return n end)")
+        self.addCleanup(client.function_delete, 'kept')
+        first, pipeline = client.fcall('next', 1, 'k'), client.pipeline(transaction=False)
+        for number in range(2500):
+            pipeline.eval(f'return {number}', 1, 'k')
+        pipeline.execute()
+        self.assertEqual(client.fcall('next', 1, 'k'), first + 1)
 
     def test_a_script_that_returns_an_error_keeps_what_it_wrote(self):
         client, text = self.client(1), "redis.call('SET', 'returned', 'new') return redis.error_reply('no')"

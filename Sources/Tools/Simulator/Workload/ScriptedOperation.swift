@@ -12,7 +12,7 @@ struct ScriptedOperation {
         if kind == 'add' then new = (old or 0) + new; reply = new end
         if kind == 'append' then new = (old or '') .. new; reply = #new end
         if kind == 'swap' then redis.call('set', KEYS[1], new) else redis.call('set', KEYS[1], new, 'keepttl') end
-        if kind == 'fail' then error('halfway') end
+        if kind == 'fail' then redis.call('get', string.rep('k', \(Limits.keyBytesMax + 1))) end
         return ARGV[2] .. reply
         """
     private static let script = Script(

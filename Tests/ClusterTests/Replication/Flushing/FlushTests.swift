@@ -73,9 +73,11 @@ final class FlushTests: XCTestCase {
         XCTAssertEqual(names(), ["c"])
     }
 
-    func test_flush_inAScriptThatFails_isTakenBack() {
+    func test_flush_inAScriptThatMeetsALimit_isTakenBack() {
         let reply = ring.ask(
-            ring.script("redis.call('set', 'k100', 'x') redis.call('flushdb') redis.call('get', 'k101') error('no')"))
+            ring.script(
+                "redis.call('set', 'k100', 'x') redis.call('flushdb') redis.call('get', 'k101') redis.call('get', string.rep('k', 70000))"
+            ))
         XCTAssertTrue(DatabaseRing.text(of: reply).hasPrefix("-"))
         XCTAssertEqual(ring.run("dbsize; mget k100 k101"), ":151 *2 old old")
     }

@@ -222,8 +222,14 @@ final class ProcedureTests: XCTestCase {
 
     // MARK: Scripts
 
-    func test_script_thatFailsHalfway_leavesNothing() {
+    func test_script_thatRaisesAnError_keepsItsWrites() {
         XCTAssertTrue(run("for i = 1, 20 do redis.call('set', i, 'v') end error('no')").hasPrefix("-ERR"))
+        XCTAssertEqual(run("return redis.call('dbsize')"), ":20")
+    }
+
+    func test_script_thatMeetsALimit_leavesNothing() {
+        let reply = run("for i = 1, 20 do redis.call('set', i, 'v') end redis.call('get', string.rep('k', 70000))")
+        XCTAssertTrue(reply.contains("key is over the limit"), reply)
         XCTAssertEqual(run("return redis.call('dbsize')"), ":0")
     }
 
@@ -330,7 +336,7 @@ final class ProcedureTests: XCTestCase {
             events.append("\($0.kind.rawValue) \(String(decoding: $0.key, as: UTF8.self))")
         }
         submit(
-            script("redis.call('set', 'z', 1) error()"),
+            script("redis.call('set', 'z', 1) redis.call('get', string.rep('k', 70000))"),
             script("redis.call('set', 'a', 1, 'ex', 99) redis.call('rename', 'a', 'b')"), at: hosts[0])
         XCTAssertEqual(events, [])
         _ = outcome()
