@@ -102,6 +102,13 @@ package final class Stream: Handle {
 
     package var isConnected: Bool { isOpen && phase != .connecting && !isShakingHands }
 
+    /// True if the other end has closed or reset the connection, even if its last bytes have not been read.
+    package var isClosedByPeer: Bool {
+        // POLLRDHUP, which Glibc's module lacks.
+        var watched: pollfd = pollfd(fd: -1, events: 0x2000, revents: 0)
+        return isOpen && uv_fileno(raw, &watched.fd) == 0 && poll(&watched, 1, 0) > 0
+    }
+
     /// libuv keeps both until there is a socket.
     private func setOptions() {
         uv_tcp_nodelay(tcp, 1)

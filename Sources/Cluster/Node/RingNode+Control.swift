@@ -21,6 +21,8 @@ extension RingNode {
         replicatedUsers.change(change, completion)
     }
 
+    package func refreshUsers(then completion: @escaping () -> Void) { replicatedUsers.refresh(then: completion) }
+
     /// `onAdministered` gets the answer, once.
     package func administer(_ text: String, token: UInt64) {
         do { perform(try AdminOperation.read(text), token: token) } catch { onAdministered(token, .refused(error.reason)) }

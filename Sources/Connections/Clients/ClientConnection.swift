@@ -20,7 +20,8 @@ import TorcUV
 /// reads.
 ///
 /// Invariant: a request that has arrived whole is taken up, even if its client has closed or reset the connection since. A broken
-/// connection goes through the same phases, and only its answers are discarded. Blocked requests are the exception (`hurry`).
+/// connection goes through the same phases, and only its answers are discarded. The exceptions are blocked requests (`hurry`), and
+/// requests that have waited through a pause of the node (`PauseRecovery`).
 package final class ClientConnection {
     private enum Phase { case serving, late, paused, waiting, ending }
 
@@ -109,6 +110,8 @@ package final class ClientConnection {
     package var isBroken: Bool { stream.isBroken }
     /// True if the client has closed or reset its side while a request was waiting.
     package var hasClientLeft: Bool { hasEnded || isBroken }
+    /// Like `hasClientLeft`, but asks the kernel, so unread input does not hide the end.
+    var isClosedByClient: Bool { stream.isClosedByPeer }
     /// True while the socket is not read.
     package var isPaused: Bool { phase == .paused }
 
@@ -193,6 +196,8 @@ package final class ClientConnection {
 
     /// Serves the buffered input.
     private func serve() {
+        clients.willHandOver()
+        if clients.pauses.isActive, phase == .serving, !clients.pauses.admits(self) { return phase = .waiting }
         while phase == .serving, stream.isOpen {
             let openMax = requestsMax
             guard conversation.openRequests < openMax || isBegun, !isClogged else { return pause() }

@@ -40,6 +40,7 @@ package final class Clients {
     private(set) var httpServer: (any ProtocolServer)!
     /// Logins and permissions.
     package private(set) var access: Access!
+    package private(set) var pauses: PauseRecovery!
     /// Request counts and latencies.
     package private(set) var load: ClientLoad!
     /// Nil unless somebody has recently asked for the hot keys.
@@ -85,6 +86,7 @@ package final class Clients {
         room = AnswerRoom(limits)
         line = ServingLine(loop, timeMax: limits.servingTimeMax)
         access = Access(self)
+        pauses = PauseRecovery(self)
         load = ClientLoad(self)
         nextTurn = Timer(loop) { [unowned self] in goOn() }
         watch = Timer(loop) { [unowned self] in lookAtSlowReaders() }
@@ -92,6 +94,7 @@ package final class Clients {
 
     deinit {
         access.close()
+        pauses.close()
         nextTurn?.close()
         watch?.close()
     }
@@ -164,6 +167,7 @@ package final class Clients {
         watch = nil
         httpServer.close()
         access.close()
+        pauses.close()
         for connection in connections { connection.close() }
         redisServer.didWriteReplies()
         _ = line.take()

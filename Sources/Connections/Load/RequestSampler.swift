@@ -185,6 +185,7 @@ final class RequestSampler: RequestTaker {
     }
 
     func giveBack(_ procedure: Procedure, in slot: Slot) { taker?.giveBack(procedure, in: slot) }
+    func abandonRequests(before ends: [UInt64]) { taker?.abandonRequests(before: ends) }
     func onConnectionOpened(token: UInt64) { taker?.onConnectionOpened(token: token) }
     func endWaiting(_ token: UInt64) { taker?.endWaiting(token) }
     func hasBlocked(_ token: UInt64) -> Bool { taker?.hasBlocked(token) ?? false }

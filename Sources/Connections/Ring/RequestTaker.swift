@@ -14,6 +14,7 @@ package protocol RequestTaker: AnyObject {
     func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64)
     func giveBack(_ procedure: Procedure, in slot: Slot)
     func onConnectionOpened(token: UInt64)
+    func abandonRequests(before ends: [UInt64])
     func endWaiting(_ token: UInt64)
     func hasBlocked(_ token: UInt64) -> Bool
     func isWaiting(_ token: UInt64) -> Bool

@@ -115,6 +115,14 @@ package final class ReplicatedUsers {
         change({ $1(nil) }) { [unowned self] _ in isRewriting = false }
     }
 
+    /// Reads the users from their record, since this node may have missed a change. Calls `completion` even if that fails.
+    package func refresh(then completion: @escaping () -> Void) {
+        records.submit(.get, on: RingUsers.name) { [unowned self] outcome in
+            if case .found(let entry) = outcome, let users = try? RingUsers(entry: entry.value) { adopt(users, isLate: true) }
+            completion()
+        }
+    }
+
     // MARK: Saving
 
     private var areSaved: Bool { !areUnsaved && saving == nil }

@@ -53,6 +53,8 @@ package final class Coordinator: LocalCoordinator {
     private var retryAt: [UInt64: Instant] = [:]
     var serial: SerialResends = SerialResends()
     var lines: ReadLines = ReadLines()
+    /// For each lane, the token after the last request that was abandoned.
+    var abandonedEnds: [Lane: UInt64] = [:]
     /// The shape that the connections go by. It follows `ShardService.isOneShard` at the end of a turn.
     package private(set) var isOneShard: Bool = false
     /// Called when the ring has become one shard, or several.

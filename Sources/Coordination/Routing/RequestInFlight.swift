@@ -139,6 +139,14 @@ final class RequestInFlight {
         contents = .submitted(key, .procedure(procedure.lossesMax > 0 ? procedure : inquiry))
     }
 
+    /// From now on it only asks whether an earlier attempt has run.
+    /// - Returns: false if it is no procedure.
+    func becomeInquiry() -> Bool {
+        guard case .submitted(let key, .procedure(let procedure)) = contents else { return false }
+        contents = .submitted(key, .procedure(.inquiry(in: procedure.database, procedure.version, isWrite: isWrite)))
+        return true
+    }
+
     /// Whether it asks for a further piece of a long reply. No other leader has that snapshot, so it is no use to ask again.
     var readsSnapshot: Bool {
         if case .submitted(_, .procedure(let procedure)) = contents, case .piece = procedure.manner { true } else { false }

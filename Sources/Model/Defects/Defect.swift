@@ -210,6 +210,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case passRequestsOfFormerShape = "pass-requests-of-former-shape"
     case answerReadsInAnyOrder = "answer-reads-in-any-order"
     case spanBeforeAnnouncedSplit = "span-before-announced-split"
+    case resendAbandonedWrites = "resend-abandoned-writes"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

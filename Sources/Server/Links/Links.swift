@@ -283,6 +283,11 @@ final class Links {
         unflushed.removeAll(keepingCapacity: true)
     }
 
+    /// Ends the links that have unsent messages, and drops those. The links are dialled again.
+    func discardUnsent(because reason: String) {
+        for link in exchange(&unflushed, with: []) { link.close(fault: reason) }
+    }
+
     /// Ends all links; nothing is dialled or accepted any more.
     func close() {
         flush()

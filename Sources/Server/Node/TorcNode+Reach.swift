@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCluster
+import TorcConnections
 
 /// What clients and Prometheus are told of broken links, and of a node that is cut off.
 extension TorcNode {
@@ -8,6 +9,14 @@ extension TorcNode {
     /// Every tick, and when a link opens.
     func followIsolation() {
         redis.onIsolation(ringNode.isolation?.reason, isAvoided: sentinel != nil && ringNode.isAvoided(ownID), now: now)
+        guard ringNode.isolation == nil else {
+            return connectionsBeforeIsolation = connectionsBeforeIsolation ?? Array(clients.connections)
+        }
+        // Their clients may have been cut off too, and a write that one has given up can arrive before the end of its connection.
+        for connection in connectionsBeforeIsolation.take() ?? []
+        where connection.isListening && connection.localAddress?.port != readOnlyPort {
+            connection.end()
+        }
     }
 
     func measureReach(_ text: inout MetricsText) {

@@ -62,6 +62,8 @@ final class TorcNode {
     var isPlanning = false
     var protectionTold = ""
     var signals: [Signal] = []
+    /// The connections that were open when the node was cut off; nil while it is not.
+    var connectionsBeforeIsolation: [ClientConnection]?
     private var largePages = LargePages()
     private(set) var memory: MemoryBound
     private(set) var activity: RecentActivity = RecentActivity()
@@ -159,6 +161,10 @@ final class TorcNode {
         http.rules = BrowserRules(origin: options.httpCORS, hosts: options.httpHosts)
         http.redirects = options.httpRedirect
         http.insights = { [unowned self] in insights.serve($0, for: $1, $2) }
+        ringNode.onPause = { [unowned self] in
+            clients.pauses.begin()
+            ringNode.refreshUsers { [clients] in clients.pauses.release() }
+        }
         ringNode.onAdministered = { [unowned self] in clients.complete($0, with: $1) }
         for datagram in sockets.datagrams {
             datagram.onReceive = { [unowned self] in receivePacket(Array($0), from: $1) }
@@ -246,6 +252,7 @@ final class TorcNode {
         clients.serveArrivals()
         if clients.areAnyTouched { node.noteActivity() }
         node.endTurn()
+        if TurnClock.read(loop).since(clock.time) >= node.pauseMin { endPausedTurn() }
         guard node.phase != .over else { return }
         links.flush()
         directSync?.start()
@@ -260,6 +267,17 @@ final class TorcNode {
         }
         noteSlowTurn()
         clock.end()
+    }
+
+    /// The node has stood still within this turn. Requests whose clients have left meanwhile may be among the unsent messages.
+    private func endPausedTurn() {
+        guard ringNode.phase != .over else { return }
+        noteSlowTurn()
+        let before: Int = clients.pauses.abandonedCount
+        clock.end()
+        _ = now
+        if clients.pauses.abandonedCount > before { links.discardUnsent(because: "this node was paused") }
+        ringNode.endTurn()
     }
 
     /// Everything waits for a turn that is long: worth a line.

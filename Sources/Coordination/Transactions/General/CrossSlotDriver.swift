@@ -74,6 +74,7 @@ final class CrossSlotDriver {
     private func compute() {
         guard let run, let runner = service.executor.runner else { return end(with: .refused(.otherSlot)) }
         if let error = interruption { return end(with: .refused(error)) }
+        if requests.contains(where: { coordinator.isAbandoned($0.token) }) { return abandonAttempt(after: .abandoned) }
         if run.isLarge || run.shouldWait && coordinator.crossSlot.hasThreadToWait { needsThread = true }
         if requests.count > 1, needsThread || run.shortage != nil { return separate() }
         if let reason = run.shortage { return end(with: .full(reason)) }

@@ -16,7 +16,7 @@ final class BundleAttempt {
 
     private unowned let coordinator: Coordinator
     private let bundles: [CommandBundle]
-    private let id: TransactionID
+    let id: TransactionID
     /// For each command, the index of its participant.
     private var routes: [UInt16] = []
     private var commit: ParallelCommit?

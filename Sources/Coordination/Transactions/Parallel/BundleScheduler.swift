@@ -88,6 +88,15 @@ package final class BundleScheduler: CoordinatorPart {
         }
     }
 
+    /// - Returns: the attempts that have a bundle of a client that has left. They may have sent their prepares already.
+    func withdrawAbandoned() -> Set<RequestID> {
+        let attempts: [BundleAttempt] = running.filter { $0.requests.contains(where: isAbandoned) }.compactMap(\.attempt)
+        for attempt in attempts { attempt.withdraw() }
+        return Set(attempts.map(\.id.request))
+    }
+
+    private func isAbandoned(_ request: Request) -> Bool { coordinator.isAbandoned(request.token) }
+
     private func elapsed(_ since: Instant) -> Duration { replicator.now.since(since) }
 
     private func mayStart(isWrite: Bool) -> Bool {
@@ -131,6 +140,9 @@ package final class BundleScheduler: CoordinatorPart {
     }
 
     private func attempt(_ transaction: Transaction, locksFirst: Bool) {
+        if transaction.requests.contains(where: isAbandoned) {
+            return onEnd(of: transaction, transaction.requests.count > 1 ? .unfit : .failed(.abandoned))
+        }
         let id: TransactionID = TransactionID(startedAt: transaction.age, request: coordinator.crossSlot.nextID())
         let attempt: BundleAttempt = BundleAttempt(of: transaction.requests.map(\.bundle), as: id, at: coordinator)
         transaction.attempt = attempt

@@ -26,7 +26,7 @@ package struct DefectHunt: Sendable {
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
-        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .passOpenBundles,
+        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .passOpenBundles, .answerReadsInAnyOrder, .resendAbandonedWrites,
     ]
 
     package let defect: Defect

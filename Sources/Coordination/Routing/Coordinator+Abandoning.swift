@@ -1,0 +1,26 @@
+import TorcModel
+import TorcWire
+
+/// Invariant: a write whose client has left during a pause of this node is not sent or tried again. That client may have written a newer
+/// value through another node.
+extension Coordinator {
+    /// - Parameter ends: for each connection that has ended, the token after its last request.
+    package func abandonRequests(before ends: [UInt64]) {
+        guard !ends.isEmpty, !replicator.has(.resendAbandonedWrites) else { return }
+        for end in ends { abandonedEnds[Lane(ofToken: end)] = end }
+        let attempts: Set<RequestID> = bundles.withdrawAbandoned()
+        let numbers: [UInt64] = inFlight.numbers { request in
+            guard request.onEnd != nil else { return request.isWrite && isAbandoned(request.token) }
+            guard case .crossSlot(.bundle(.prepare(let part, _, _))) = request.operation else { return false }
+            return attempts.contains(part.owner.request)
+        }
+        // A procedure may have popped an element, which has to be given back. So its outcome is still asked for.
+        for number in numbers where inFlight[number]?.becomeInquiry() == false { giveUp(number) }
+    }
+
+    func isAbandoned(_ token: UInt64) -> Bool { abandonedEnds[Lane(ofToken: token)].map { token < $0 } ?? false }
+}
+
+extension Outcome {
+    static let abandoned: Outcome = .unavailable("its client left while this node was paused")
+}
