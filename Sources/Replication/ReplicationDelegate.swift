@@ -39,6 +39,8 @@ package protocol ReplicationDelegate: AnyObject {
 
     /// This node is about to begin or cease to lead some shard.
     func onLeaderChange()
+    /// Some shard has replaced a leader that this node does not hear.
+    func onFailover()
     func onNewEpoch(of replica: Replica)
     /// Other shards have taken the slots of the `old` ones, which this node no longer uses.
     func onReshape(from old: [Replica], to new: [Replica])

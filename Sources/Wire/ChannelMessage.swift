@@ -11,6 +11,8 @@ package enum ChannelMessage: Equatable, Sendable {
     case mark(UInt64)
     /// All that was said before that mark has been taken up.
     case heard(UInt64)
+    /// The receiver has missed some publications.
+    case gap
 }
 
 /// The numbers are on the wire: do not change them.
@@ -31,6 +33,7 @@ extension ChannelMessage: WireFormat {
         case .heard(let number):
             writer.write(UInt8(4))
             writer.write(number)
+        case .gap: writer.write(UInt8(5))
         }
     }
 
@@ -43,6 +46,7 @@ extension ChannelMessage: WireFormat {
             self = .publication(channel, try reader.readBytes(max: Limits.valueBytesMax))
         case 3: self = .mark(try reader.readUInt64())
         case 4: self = .heard(try reader.readUInt64())
+        case 5: self = .gap
         default: throw .invalid("word of channels")
         }
     }

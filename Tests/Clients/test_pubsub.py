@@ -4,6 +4,7 @@ import os
 import random
 import re
 import select
+import signal
 import unittest
 
 import redis
@@ -241,6 +242,7 @@ class WithFaults(Case):
     def test_a_node_that_stands_holds_nobody_up_for_long_and_keeps_its_link(self):
         here, there, _ = self.ring.nodes
         self.client(there, 'SUBSCRIBE flood')
+        bystander = self.client(there, 'SUBSCRIBE quiet')
         client = self.client(here)
         with stopped(there):
             client.socket.send(b'SUBSCRIBE late\r\n')
@@ -250,6 +252,7 @@ class WithFaults(Case):
             self.assertEqual(counts, [b':1\r\n'] * 32 + [b':0\r\n'] * 8)
             self.assertIn(b'cluster_connections:2', value(here.ask('INFO', 'clients')))
         until(lambda: value(there.ask('PUBLISH', 'late', 'm')) == 1, 10, 'it has heard of the subscriber')
+        self.assertEqual(bystander.raw(count=1), [CLOSED], 'its node has missed messages')
 
     def test_killed_nodes_lose_their_subscribers_and_learn_the_others_and_the_setting(self):
         here, *others = self.ring.nodes
@@ -271,3 +274,15 @@ class WithFaults(Case):
         self.client(here, *[[b'SET', key, b'1', b'PX', b'1'] for key in keys])
         self.assertEqual(sorted(message[2] for message in subscriber.hear(len(keys))), keys)
         self.assertEqual(run(torc, 20)[1].splitlines()[:4], ['replicas=3', f'{EVENTS}=xE', 'read-leases=no', 'db0=sharded'])
+
+    def test_a_failover_closes_the_subscribers_of_events_and_no_others(self):
+        ring = Ring(settings.binaries, 3)
+        self.addCleanup(ring.close)
+        leader = ring.leader('k')
+        here = next(node for node in ring.nodes if node is not leader)
+        self.assertEqual(here.ask('CONFIG', 'SET', EVENTS, 'Ex'), ('+', b'OK'))
+        events, news = self.client(here, 'PSUBSCRIBE __keyevent@*'), self.client(here, 'PSUBSCRIBE news*')
+        leader.end(signal.SIGKILL)
+        self.assertEqual(events.raw(count=1), [CLOSED])
+        self.assertEqual(value(here.ask('PUBLISH', 'news', 'm')), 1)
+        self.assertEqual(news.hear(1)[0][3], b'm')

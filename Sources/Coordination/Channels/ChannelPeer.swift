@@ -24,6 +24,10 @@ final class ChannelPeer {
     /// Whether the peer has subscribed to `Topic.changes`, and whether it is owed an `Invalidation.gap`.
     var wantsChanges: Bool = false
     private var hasMissedChanges: Bool = false
+    /// The number of the mark that follows the latest `gap`.
+    private var gapMark: UInt64 = 0
+    /// The value of `sent` after the latest message for subscribers.
+    var lastPublication: UInt64 = 0
     private(set) var sent: UInt64 = 0
     private var marked: UInt64 = 0
     private(set) var acknowledged: UInt64 = 0
@@ -49,6 +53,14 @@ final class ChannelPeer {
         outbox.send(.channels(message), to: node)
         sent += UInt64(size)
         if sent - marked >= Self.window / 4 { mark() }
+    }
+
+    /// A gap that is still on its way covers later losses too, since it ends all subscriptions that the peer has until then.
+    func reportGap() {
+        guard acknowledged >= gapMark else { return }
+        outbox.send(.channels(.gap), to: node)
+        mark()
+        gapMark = marked
     }
 
     func sendChanges(_ changes: [UInt8]) {

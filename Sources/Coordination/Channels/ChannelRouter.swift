@@ -9,6 +9,7 @@ import TorcWire
 ///
 /// Invariants:
 /// - A message is sent to a node at most once and never passed on, so those of one publisher keep their order.
+/// - A node that may have missed a message is told so, as soon as there is a link to it. It then closes its subscribers.
 /// - A peer's state belongs to the current link. A new link starts with a full exchange of subscriptions.
 /// - No client waits for a silent peer longer than `ChannelPeer.timeoutTicks`.
 package final class ChannelRouter {
@@ -20,9 +21,12 @@ package final class ChannelRouter {
 
     /// Bounds the total `Topic.size` of one node's subscriptions, which are all sent at once on a new link.
     package static let interestBytesMax = 64 * 1024 * 1024
+    private static let unlinkedMax: Int = 4_096
 
     /// Delivers a message from another node to the local subscribers.
     package var onPublication: (Topic, UnsafeRawBufferPointer) -> Void = { _, _ in }
+    /// Called when the local subscribers may have missed messages.
+    package var onGap: () -> Void = {}
     /// True while another node has a monitor, and so wants to hear this node's commands.
     package private(set) var isMonitored: Bool = false
     package var onMonitoredChange: () -> Void = {}
@@ -41,6 +45,9 @@ package final class ChannelRouter {
     /// Nodes whose link is about to open, each with the last tick to wait for it. Until subscriptions are exchanged, a message in
     /// either direction could miss a subscriber.
     private var expected: NodeTable<Int> = NodeTable()
+    private var publishedCount: UInt64 = 0
+    /// For each node whose link has closed, how many messages had been published before the first that it may have missed.
+    private var unlinked: NodeTable<UInt64> = NodeTable()
     #if DEFECTS
         package var defect: Defect?
     #endif
@@ -90,14 +97,18 @@ package final class ChannelRouter {
     /// - Returns: the number of remote subscribers that the message was sent to.
     package func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         var count = 0
+        let isForSubscribers: Bool = channel.kind != .monitor
+        if isForSubscribers { publishedCount += 1 }
         for peer in peers.values {
             let subscribers = peer.subscribers(hearing: channel)
             guard subscribers > 0 else { continue }
             // A script can build a payload that is longer than any value.
             if peer.isFull || payload.count > Limits.valueBytesMax {
                 dropped += 1
+                if isForSubscribers { peer.reportGap() }
             } else {
                 peer.send(.publication(channel, Array(payload)), size: channel.size + payload.count)
+                if isForSubscribers { peer.lastPublication = peer.sent }
                 count += subscribers
             }
         }
@@ -128,8 +139,10 @@ package final class ChannelRouter {
         }
         let peer = ChannelPeer(node, outbox)
         peer.mayLead = !isGateway
-        peers[node]?.close()
+        closePeer(node)
         peers[node] = peer
+        if let before = unlinked[node], before < publishedCount { peer.reportGap() }
+        unlinked[node] = nil
         if has(.forgetSubscriptions) { return }
         for (topic, subscribers) in own.all { sendInterest(peer, topic, subscribers) }
         if expected[node] != nil { peer.mark() }
@@ -137,11 +150,18 @@ package final class ChannelRouter {
 
     package func onLinkClosed(with node: NodeID) {
         let mayHaveLed: Bool = peers[node]?.mayLead == true
-        peers[node]?.close()
-        peers[node] = nil
+        closePeer(node)
         updateIsMonitored()
         changes.onLinkChanged(isLossOfLeader: mayHaveLed)
         resumeWaiting()
+    }
+
+    private func closePeer(_ node: NodeID) {
+        guard let peer = peers[node] else { return }
+        peer.close()
+        // Most of so many are gateways that will never return.
+        if unlinked.values.count >= Self.unlinkedMax { unlinked = NodeTable() }
+        (peers[node], unlinked[node]) = (nil, peer.lastPublication > peer.acknowledged ? 0 : publishedCount)
     }
 
     package func onMessage(_ message: ChannelMessage, from node: NodeID) {
@@ -155,6 +175,7 @@ package final class ChannelRouter {
         case .interest(let topic, let subscribers):
             if peer.interests.size <= Self.interestBytesMax { peer.interests[topic] = Int(subscribers) }
         case .publication(let channel, let payload): payload.withUnsafeBytes { onPublication(channel, $0) }
+        case .gap: if expected[node] == nil { onGap() }
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)
         case .heard(let number):
             peer.onAcknowledged(number)

@@ -19,6 +19,8 @@ final class Channels {
         didSet {
             oldValue?.onPublication = { _, _ in }
             oldValue?.onMonitoredChange = {}
+            oldValue?.onGap = {}
+            router?.onGap = { [unowned self] in closeSubscribers { _ in true } }
             router?.onPublication = { [unowned self] topic, payload in
                 if topic.kind == .monitor { onMonitorLine(payload) } else { deliver(payload, on: topic) }
             }
@@ -52,6 +54,13 @@ final class Channels {
     @discardableResult
     func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         deliver(payload, on: channel) + (router?.publish(payload, on: channel) ?? 0)
+    }
+
+    /// Closes the connections that may have missed a message, by which their libraries know to resynchronize.
+    func closeSubscribers(where mayHaveMissed: (Topic) -> Bool) {
+        for (topic, audience) in audiences.all where mayHaveMissed(topic) {
+            for subscriber in audience.members { subscriber.connection.close() }
+        }
     }
 
     /// Delivers only to this node's subscribers.

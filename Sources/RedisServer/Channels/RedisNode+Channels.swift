@@ -32,6 +32,14 @@ extension RedisNode {
         if classes.contains(.keyevent) { tell(event.key, on: "keyevent", name) }
     }
 
+    /// A leader has failed, perhaps with events that it had not published yet.
+    package func closeSubscribersOfKeyEvents() {
+        channels.closeSubscribers { topic in
+            let literal: ArraySlice<UInt8> = topic.name.prefix { topic.kind != .pattern || !"*?[\\".utf8.contains($0) }
+            return literal.starts(with: "__key".utf8) || literal.count < topic.name.count && "__key".utf8.starts(with: literal)
+        }
+    }
+
     func takePubSub(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
         let name = command.slice(1).text.lowercased()
         let kind: Topic.Kind = name.hasPrefix("shard") ? .shard : .channel

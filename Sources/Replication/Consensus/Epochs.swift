@@ -23,6 +23,7 @@ package final class Epochs: ReplicationPart {
     }
 
     func enter(_ configuration: Configuration, _ replica: Replica) {
+        if let old = replica.primary, old != configuration.primary, !replicator.isAlive(old) { delegate?.onFailover() }
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
         bootstrap.startEmptyIfFirst(configuration, of: replica)

@@ -11,6 +11,7 @@ extension TorcNode {
             $0 == ClientAddressBook.question
                 ? clientAddresses.rows : inspectionRows(for: $0) ?? insights.answer($0) ?? redis.answer($0)
         }
+        ringNode.service.keyEvents.onEventsLost = { [unowned redis] in redis.closeSubscribersOfKeyEvents() }
         ringNode.coordinator.onShapeChange = { [unowned self] in followLayout() }
         ringNode.onSettings = { [unowned self] in
             followLayout()

@@ -51,11 +51,12 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertEqual(here.sent, [.publication(news, [0])])
     }
 
-    func test_publish_longerThanAPeerDecodes_isDropped() throws {
+    func test_publish_longerThanAPeerDecodes_isDropped_andThePeerIsToldOnce() throws {
         let (here, _) = try linked()
         XCTAssertEqual(here.publish(bytes: UInt64(Limits.valueBytesMax + 1), on: news), 0)
-        XCTAssertTrue(here.sent.isEmpty)
-        XCTAssertEqual(here.router.dropped, 1)
+        XCTAssertEqual(here.publish(bytes: UInt64(Limits.valueBytesMax + 1), on: news), 0)
+        XCTAssertEqual(here.sent.filter { if case .mark = $0 { false } else { true } }, [.gap])
+        XCTAssertEqual(here.router.dropped, 2)
     }
 
     /// `there` tracks, and has heard the gap with which `here` confirms that.

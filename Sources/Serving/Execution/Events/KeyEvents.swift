@@ -17,6 +17,8 @@ package final class KeyEvents: ServingPart {
     /// Receives the keyspace events of committed writes in the slots that this node leads. Nil if events are off.
     package var onKeyEvent: ((KeyEvent) -> Void)? { didSet { notesEvents = onKeyEvent != nil } }
     package private(set) var notesEvents = false
+    /// Called at every node after a failover while events are on. The old leader may not have published its last ones.
+    package var onEventsLost: () -> Void = {}
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     /// True if anybody hears of changes, by events or by invalidations.
