@@ -18,6 +18,7 @@ extension ProcedureRun {
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
         script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false)
+        reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
         // A SELECT in a script ends with it.
         let database: Database = context.database
         defer { (script, context.database) = (nil, database) }
@@ -54,6 +55,7 @@ extension ProcedureRun {
             guard script.mayWrite || !info.isWrite && !info.publishes else {
                 throw RedisFault("ERR Write commands are not allowed from read-only scripts.")
             }
+            if reportedKeys != nil, !info.isWrite { report(readOf: info.keys(of: RESPCommand(words))) }
             if info.publishes { try publish(RESPCommand(words), info) } else { try carryOut(words, info) }
             if info.replacesDatabases {
                 reply.append(ScriptFlush(time: now, command: RESPCommand(words), database: database.number))
@@ -70,6 +72,10 @@ extension ProcedureRun {
         }
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
         return neededSlot == nil && !share.isUsedUp ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
+    }
+
+    private func report(readOf keys: [[UInt8]]) {
+        for key in keys where reportedKeys?.insert(key).inserted == true { reply.append(readKey: key) }
     }
 
     private static func areWithinLimits(_ words: Words, bytes: Int) -> Bool {

@@ -41,6 +41,8 @@ final class ProcedureRun {
     var scriptIgnoresMaxmemory: Bool = false
     /// Of who sent the procedure; nil: he may do everything.
     private(set) var rights: Rights?
+    /// The keys that need not be reported any more; nil unless the procedure `reportsReads`.
+    var reportedKeys: Set<[UInt8]>?
     var denials: [Denial] = []
     private var knownRights = RightsCache()
     /// Where there is no view: that of the first key.
@@ -88,9 +90,10 @@ final class ProcedureRun {
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
         begin(in: procedure.database, seed: seed, hasRoom: procedure.need == .nothing || view?.hasRoom != false)
         reply = ProcedureReply(capacity: 32 * procedure.commands.count + (procedure.isWrite ? 0 : 128))
+        if procedure.reportsReads { reportedKeys = [] }
         if let bytes = procedure.rights { rights = knownRights.rights(of: bytes) }
         defer {
-            reply = ProcedureReply()
+            (reply, reportedKeys) = (ProcedureReply(), nil)
             if rights != nil { (rights, denials) = (nil, []) }
             beginReply(.two)
         }

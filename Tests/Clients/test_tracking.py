@@ -141,6 +141,14 @@ class Invalidations(Case):
             writer.ask('FLUSHDB')
             reader.dropped_through(EVERYTHING)
 
+    def test_a_key_that_a_script_reads_without_declaring_it_is_tracked(self):
+        for reader, writer in self.pairs('CLIENT TRACKING on'):
+            index, record = fresh(), fresh()
+            writer.ask(f'MSET {index} {record} {record} admin')
+            self.assertEqual(reader.ask(f'EVAL_RO return(redis.call("get",redis.call("get",KEYS[1]))) 1 {index}'), b'admin')
+            writer.ask(f'SET {record} guest')
+            self.assertIn(record, reader.dropped_through(record))
+
     def test_a_flush_in_a_script_and_a_swap_invalidate(self):
         reader, writer = self.client(targets.addresses()[1], 6, 'CLIENT TRACKING on'), self.client(targets.addresses()[0], 6)
         for write, is_flush in ('EVAL redis.call("flushdb") 0', True), ('SWAPDB 6 7', False):

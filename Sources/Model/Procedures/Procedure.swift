@@ -47,6 +47,8 @@ package struct Procedure: Equatable, Sendable {
     }
 
     package var need = Need.asItComes
+    /// True if the reply is to name the undeclared keys that its scripts read, for a client that caches.
+    package var reportsReads: Bool = false
     /// How many primaries may vanish with it before it is run no more: what kills a node must not walk round the ring. Its coordinator
     /// alone knows this.
     package var lossesMax = UInt8(3)
@@ -88,6 +90,7 @@ extension Procedure: WireFormat {
     private static let rightsFollow: UInt8 = 0x80
     /// Set in the same byte for `Database.zeroInOneSlot`.
     private static let zeroInOneSlot: UInt8 = 0x40
+    private static let readsAreReported: UInt8 = 0x20
 
     package func write(to writer: inout ByteWriter) {
         writer.write(commands)
@@ -95,7 +98,8 @@ extension Procedure: WireFormat {
         writer.write(version == .three)
         writer.write(isWrite)
         writer.write(
-            need.rawValue | (rights == nil ? 0 : Self.rightsFollow) | (database == .zeroInOneSlot ? Self.zeroInOneSlot : 0))
+            need.rawValue | (rights == nil ? 0 : Self.rightsFollow) | (database == .zeroInOneSlot ? Self.zeroInOneSlot : 0)
+                | (reportsReads ? Self.readsAreReported : 0))
         if let rights { writer.write(rights) }
         writer.write(expectations)
         writer.write(watchedAt)
@@ -118,8 +122,10 @@ extension Procedure: WireFormat {
         let flags = try reader.readUInt8()
         database = flags & Self.zeroInOneSlot == 0 ? numbered : DatabaseLayout.single.resolve(numbered)
         if flags & Self.rightsFollow != 0 { rights = try reader.readBytes(max: Self.rightsBytesMax) }
-        guard let need = Need(rawValue: flags & ~(Self.rightsFollow | Self.zeroInOneSlot)) else { throw .invalid("procedure") }
-        self.need = need
+        guard let need = Need(rawValue: flags & ~(Self.rightsFollow | Self.zeroInOneSlot | Self.readsAreReported)) else {
+            throw .invalid("procedure")
+        }
+        (self.need, reportsReads) = (need, flags & Self.readsAreReported != 0)
         expectations = try reader.readArray(elementBytesMin: 9)
         watchedAt = try reader.readArray(elementBytesMin: 8)
         try readScripts(from: &reader)

@@ -24,7 +24,7 @@ package struct ProcedureReply {
         case rest(Rest)
     }
 
-    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event, flush }
+    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event, flush, readKey }
     package static var headBytes: Int { 5 }
 
     package private(set) var bytes: [UInt8]
@@ -74,6 +74,10 @@ package struct ProcedureReply {
     package mutating func append(denial: [UInt8]) { denial.withUnsafeBytes { append(.denial, $0) } }
 
     package var denials: [ArraySlice<UInt8>] { pieces(of: .denial) }
+
+    package mutating func append(readKey: [UInt8]) { readKey.withUnsafeBytes { append(.readKey, $0) } }
+    /// See `Procedure.reportsReads`.
+    package var readKeys: [ArraySlice<UInt8>] { pieces(of: .readKey) }
 
     package mutating func append(_ flush: ScriptFlush) { append(.flush, flush) }
 

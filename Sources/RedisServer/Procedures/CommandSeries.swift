@@ -50,6 +50,7 @@ final class CommandSeries: RedisJob {
         if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytesWithUser }
         if procedure.spansSlots { conversation.seen?.seeUnknown() }
         (procedure.commitsAlone, isAbandoned) = (conversation.session.tracking?.ignoresOwnWrites == true, false)
+        procedure.reportsReads = conversation.tracker?.tracksReads == true && !procedure.scripts.isEmpty
         if mayWait { blockedFrom = clients.loop.turnTime + Self.firstTryMillisecondsMax }
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue
         let level: Consistency =

@@ -135,6 +135,7 @@ extension RedisConversation {
         let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite
         var procedure: Procedure = prepared.procedure
         procedure.commitsAlone = session.tracking?.ignoresOwnWrites == true
+        procedure.reportsReads = tracker?.tracksReads == true && !procedure.scripts.isEmpty
         submit(.procedure(procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
     }
 

@@ -35,6 +35,8 @@ extension RedisConversation {
     func track(_ step: RedisSession.Step, of command: RESPCommand, for tracker: Tracker) {
         guard session.tracking != nil else { return endTracking() }
         tracker.noticeEndOfJob()
+        tracker.tracksReads = session.tracking?.tracksReads == true
+        if answers.isEmpty { tracker.changesSeen = tracking.recentChanges.count }
         let keys: [[UInt8]] = session.keysToTrack(for: step, of: command)
         // Room is made first, since an invalidation from here leaves before the reply to this command.
         tracking.makeRoom(for: keys.count)

@@ -22,6 +22,10 @@ final class Tracker {
     var isConfirmed: Bool = false
     /// Whether a key was tracked since the client was last told to drop everything.
     var mayHaveKeys: Bool = false
+    /// Whether the reads of the latest command are tracked.
+    var tracksReads: Bool = false
+    /// `RecentChanges.count` before the oldest open command was sent.
+    var changesSeen: UInt64 = 0
     var prefixes: [[UInt8]] = []
     /// Whether `Tracking` will call `deliver`.
     var isDue: Bool = false

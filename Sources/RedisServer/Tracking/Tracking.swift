@@ -28,6 +28,7 @@ final class Tracking {
     private(set) var broadcasts: [[UInt8]: Set<TrackedKeys.Reader>] = [:]
     /// Tables whose readers were told to drop everything. After a gap they hear each key's name too, since some libraries ignore that.
     private var retired: [(keys: TrackedKeys, namesKeys: Bool)] = []
+    private(set) var recentChanges: RecentChanges = RecentChanges()
     private var due: [Tracker] = []
     private var lastNumber: TrackedKeys.Reader = 0
     private var random: Random = Random(seed: .random(in: 0 ... .max))
@@ -68,9 +69,23 @@ final class Tracking {
         keys.add(tracker.number, of: key)
     }
 
+    /// Tracks the undeclared keys that a script has read. One that may have changed since the script was sent is invalidated instead.
+    func track(readsOf outcome: Outcome, for tracker: Tracker) {
+        guard let reads = outcome.procedureReply?.readKeys, !reads.isEmpty else { return }
+        makeRoom(for: reads.count)
+        for key in reads.lazy.map({ Array($0) }) {
+            if recentChanges.mayHaveChanged(key, since: tracker.changesSeen) {
+                post(.keys([KeyChange(unchanged: key)]), to: tracker)
+            } else {
+                track(key, for: tracker)
+            }
+        }
+    }
+
     // MARK: Invalidations
 
     private func take(_ invalidation: Invalidation) {
+        recentChanges.note(invalidation)
         guard case .keys(let changes) = invalidation else { return dropEverything(invalidation) }
         for change in changes where keys.count > 0 { post([change], to: keys.remove(change.key)) }
         for (prefix, readers) in broadcasts {

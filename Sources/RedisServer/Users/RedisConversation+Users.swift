@@ -44,6 +44,7 @@ extension RedisConversation {
     /// Logs the flushes that the client's scripts ran at the leader, and the ACL denials that they met.
     func noteScriptReports(in outcome: Outcome, of procedure: Procedure) {
         guard !procedure.scripts.isEmpty else { return }
+        if let tracker { redis.tracking.track(readsOf: outcome, for: tracker) }
         FlushWatch.observe(outcome, of: procedure, sentOn: clients.connection(at: place), to: clients.ring)
         guard procedure.rights != nil else { return }
         for denial in outcome.procedureReply?.denials.compactMap(Denial.init(bytes:)) ?? [] {

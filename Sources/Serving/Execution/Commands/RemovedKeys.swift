@@ -7,9 +7,13 @@ import TorcModel
 /// Invariant: it errs only by forgetting. A false abort would be worse: libraries take it to mean that the job exists, and drop it.
 struct RemovedKeys {
     private static let places = 1 << 16
+    private static let watchedMax: Int = 250_000
 
     /// Indexed by hash. A key displaces the one that was there.
     private var items: [(hash: UInt64, version: Version)] = []
+    /// The keys that were watched while they were missing, in two generations. No removal displaces them. The value is zero until
+    /// the key is removed.
+    private var watched: (newer: [UInt64: Version], older: [UInt64: Version]) = ([:], [:])
 
     private static func hash(_ name: [UInt8], in slot: Slot) -> UInt64 {
         XXH3_64bits_withSeed(name, name.count, UInt64(slot.index))
@@ -19,11 +23,27 @@ struct RemovedKeys {
         if items.isEmpty { items = Array(repeating: (0, .zero), count: Self.places) }
         let hash = Self.hash(name, in: slot)
         items[Int(hash % UInt64(Self.places))] = (hash, version)
+        guard !watched.newer.isEmpty else { return }
+        if watched.newer[hash] != nil {
+            watched.newer[hash] = version
+        } else if watched.older[hash] != nil {
+            watched.older[hash] = version
+        }
+    }
+
+    mutating func watch(_ name: [UInt8], in slot: Slot) {
+        let hash: UInt64 = Self.hash(name, in: slot)
+        guard watched.newer[hash] == nil else { return }
+        let removed: Version = watched.older[hash] ?? .zero
+        if watched.newer.count >= Self.watchedMax { watched = ([:], watched.newer) }
+        watched.newer[hash] = removed
     }
 
     func version(of name: [UInt8], in slot: Slot) -> Version? {
         let hash = Self.hash(name, in: slot)
-        guard !items.isEmpty, case let item = items[Int(hash % UInt64(Self.places))], item.hash == hash else { return nil }
+        guard !items.isEmpty, case let item = items[Int(hash % UInt64(Self.places))], item.hash == hash else {
+            return (watched.newer[hash] ?? watched.older[hash]).flatMap { $0 == .zero ? nil : $0 }
+        }
         return item.version
     }
 }

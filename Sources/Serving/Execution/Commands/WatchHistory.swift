@@ -25,6 +25,9 @@ package final class WatchHistory: ServingPart {
         if Space(of: name, in: slot) ?? .database == .database { removed.note(name, of: version, in: slot) }
     }
 
+    /// WATCH has found the key missing.
+    func noteWatch(of name: [UInt8], in slot: Slot) { removed.watch(name, in: slot) }
+
     func noteQuietChanges(of draft: Draft) {
         draft.forEachQuietChange { quiet.note($0.name, in: $0.slot, from: $1, to: draft.version) }
     }

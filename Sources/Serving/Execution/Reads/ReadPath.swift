@@ -100,7 +100,10 @@ package final class ReadPath: ServingPart {
             }
             for (key, entry) in zip(keys, found ?? []) { _ = memory.noteRead(key, in: request.slot, found: entry) }
             outcome = found.map { .answer(.entries($0)) } ?? .refused(.batchTooLarge)
-        case .query(.entriesSince(let keys, _)):
+        case .query(.entriesSince(let keys, let floor)):
+            if floor == .zero, keys.count == 1, keyspace.latestEntry(keys[0], in: request.slot) == nil {
+                watchHistory.noteWatch(of: keys[0], in: request.slot)
+            }
             outcome =
                 entries(of: keys) { keyspace.latestEntry($0, in: request.slot) }.map {
                     .answer(.entriesAt($0, replica.log.position))
