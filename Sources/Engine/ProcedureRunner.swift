@@ -27,6 +27,9 @@ package protocol ProcedureRunner: AnyObject {
 
     /// The procedure's commands as a bundle; nil if one of them needs keys of several slots together.
     func bundle(of procedure: Procedure) -> CommandBundle?
+
+    /// Nil unless the procedure is a lone FLUSHALL, or FLUSHDB of the sharded database 0.
+    func flushScope(of procedure: Procedure) -> FlushScope?
 }
 
 package struct CommandResult {

@@ -86,7 +86,8 @@ package struct FeedCursor {
         guard readers.allSatisfy({ $0.nextMark != nil || $0.junction != nil }), let cut = marks.map(\.number).min(),
             let time = readers.compactMap(\.pending.first?.timestamp).min()
         else { return nil }
-        let isConsistent: Bool = readers.allSatisfy { $0.log.mark > 0 } && !marks.contains(where: \.forbidsSnapshot)
+        let isConsistent: Bool =
+            readers.allSatisfy { $0.log.mark > 0 } && !marks.contains { $0.forbidsSnapshot || $0.isAmidFlush }
         return FeedChunk.Point(
             cut: cut, time: time, latestWrite: latestWrite, isConsistent: isConsistent,
             isFinal: isConsistent && marks.count == readers.count && marks.allSatisfy(\.isFinal))

@@ -80,12 +80,12 @@ extension ProcedureRun {
     }
 
     /// True if a command that stands alone has failed because it was sent to a ring of one shard, which has split since. A plain SCAN
-    /// or FLUSHALL must not become a transaction on all slots.
+    /// or RANDOMKEY must not become a transaction on all slots.
     func hasOutlivedOneShard(_ command: RESPCommand, _ fault: RedisFault) -> Bool {
         guard view != nil, !draft.spansRing, fault == .crossSlot, case .node(let kind)? = CommandTable.find(command)?.kind else {
             return false
         }
-        return kind.isOfDatabase || kind == .flushAll
+        return kind == .scan || kind == .randomKey
     }
 
     func flushAll(_ command: RESPCommand) throws(RedisFault) {
@@ -119,5 +119,14 @@ extension ProcedureRun {
 
     private static func literalPrefix(of pattern: [UInt8]) -> [UInt8] {
         Array(pattern.prefix(Limits.keyBytesMax).prefix { !"*?[\\".utf8.contains($0) })
+    }
+}
+
+extension CommandRunner {
+    package func flushScope(of procedure: Procedure) -> FlushScope? {
+        guard procedure.commands.count == 1, procedure.expectations.isEmpty, case let command = procedure.commands[0],
+            case .node(let kind)? = CommandTable.find(command)?.kind, NodeCommand.isFlush(command)
+        else { return nil }
+        return kind == .flushAll ? .allDatabases : kind == .flush && procedure.database == .zero ? .databaseZero : nil
     }
 }

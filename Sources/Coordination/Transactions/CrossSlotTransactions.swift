@@ -39,7 +39,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private var number: UInt64 = 0
 
     var isIdle: Bool {
-        drivers.isEmpty && cuts.isEmpty && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
+        drivers.isEmpty && cuts.isEmpty && pacer.dueAt == nil && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
     }
     /// When `onTurn` has work.
     var dueAt: Instant? { pollAt.orEarlier(pacer.dueAt) }
@@ -60,6 +60,9 @@ package final class CrossSlotTransactions: CoordinatorPart {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
         }
         guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
+        if request.mayVote, let procedure = request.procedure, let scope = service.executor.runner?.flushScope(of: procedure) {
+            return RingFlush(request, scope, at: coordinator).attempt()
+        }
         guard let bundle = bundle(of: request) else { return beginFetching(request) }
         coordinator.bundles.submit(bundle, token: token, mayShare: request.procedure?.commitsAlone != true) {
             [unowned self] outcome in
@@ -69,7 +72,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// Nil unless the request's commands can run at their leaders.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard let procedure = request.procedure, service.layout.maySplit, request.mayVote,
+        guard let procedure = request.procedure, service.layout.maySplit, request.mayVote, !procedure.reportsReads,
             let bundle = service.executor.runner?.bundle(of: procedure)
         else { return nil }
         // A script whose keys share a slot is here because it has reached beyond that.

@@ -197,7 +197,11 @@ package struct RedisSession: ~Copyable {
                 return .procedure(try ProcedureCall(command, info, in: database))
             case .node(.databaseSize) where database != .zero, .node(.randomKey) where database != .zero:
                 return .procedure(try ProcedureCall(command, info, in: database))
-            case .node(.databaseSize) where !isOfCluster: return .crossSlot(info, anySlot)
+            case .node(.flush) where database != .zero, .node(.keys) where database != .zero && !readsCopies:
+                return .procedure(try ProcedureCall(command, info, in: database))
+            case .node(let kind) where !isOfCluster && [.databaseSize, .flush, .flushAll].contains(kind):
+                return .crossSlot(info, anySlot)
+            case .node(.keys) where !isOfCluster && !readsCopies: return .crossSlot(info, anySlot)
             case .session(let kind): return try take(kind, command, at: now, &writer)
             case .node(let kind): return .node(kind)
             }

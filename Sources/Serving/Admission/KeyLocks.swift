@@ -179,7 +179,7 @@ final class KeyLocks: ServingPart {
         return conflict(of: Claim(scope: replica.spansRing ? .shard : .slot(slot), isWrite: isWrite), replica)
     }
 
-    private func conflict(of claim: Claim, _ replica: Replica) -> Claim? {
+    func conflict(of claim: Claim, _ replica: Replica) -> Claim? {
         holders(against: claim, replica).isEmpty ? nil : claim
     }
 }

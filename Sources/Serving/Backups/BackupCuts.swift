@@ -102,7 +102,9 @@ final class BackupCuts: ServingPart {
         raiseLatestCut(to: mark.number)
         // A snapshot that began here would have only a part of what those locks guard.
         let isAmidLocks: Bool = hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
-        draft.put(name, in: slot, CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks).write)
+        var stored: CutMark = CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks)
+        stored.isAmidFlush = replica.isPartial && keyspace.latestFlush(of: .zero, in: slot) != nil
+        draft.put(name, in: slot, stored.write)
     }
 
     /// The shard's mark after all writes in the log.

@@ -65,7 +65,7 @@ package final class Reservations: ServingPart {
         let held: Reservation = Reservation(
             issueTicket(in: replica), in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
             at: coordinator, now: now)
-        held.lock(hashes: intent.keys, isShared: isShared)
+        if intent.flush == nil { held.lock(hashes: intent.keys, isShared: isShared) } else { held.lock(nil, isShared: false) }
         return add(held, replica)
     }
 

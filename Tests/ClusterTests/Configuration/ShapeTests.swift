@@ -359,13 +359,13 @@ final class ShapeTests: XCTestCase {
         XCTAssertFalse(nodes.contains { $0.service.isSplitDue })
     }
 
-    func test_split_letsATransactionOnTwoDatabasesRun_andRefusesACountOfOneShard() {
+    func test_split_letsATransactionOnTwoDatabasesRun_andRefusesADrawFromOneShard() {
         var answers: [() -> Outcome?] = []
-        var count = Procedure([RESPCommand([Array("dbsize".utf8)])], in: .zero, .two, isWrite: false)
-        count.manner = .alone
+        var draw = Procedure([RESPCommand([Array("randomkey".utf8)])], in: .zero, .two, isWrite: false)
+        draw.manner = .alone
         onAccept(where: { $0.outcomes.count > 1 }, during: join) { _ in
             answers = ring.send(transaction("set {db2}a 1; select 1; set b 2"), to: ring.followers[0])
-            answers += ring.send(.procedure(count), to: ring.followers[0])
+            answers += ring.send(.procedure(draw), to: ring.followers[0])
         }
         XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: answers[0])), "+OK +OK +OK")
         XCTAssertEqual(ring.wait(for: answers[1]), .refused(.ringHasSplit))

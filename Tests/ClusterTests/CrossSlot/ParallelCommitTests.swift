@@ -80,6 +80,31 @@ final class ParallelCommitTests: XCTestCase {
         XCTAssertTrue(areVotesGone)
     }
 
+    func test_flush_hidesTheKeysOfAllShards_andKeepsLaterOnes() {
+        let pairs = (0..<2_000).map { "{db\($0 % 2 + 1)}k\($0) 1" }.joined(separator: " ")
+        XCTAssertEqual([run("mset {db1}a 1 {db2}b 1 " + pairs), ring.run("set other 1")], ["+OK", "+OK"])
+        XCTAssertEqual([run("flushdb"), run("incr {db1}a; incr {db2}k7")], ["+OK", ":1 :1"])
+        XCTAssertEqual([values, run("dbsize", isWrite: false), ring.run("get other")], ["*2 1 $-1", ":2", "1"])
+        XCTAssertEqual([run("flushall"), run("dbsize", isWrite: false), ring.run("dbsize")], ["+OK", ":0", ":0"])
+        XCTAssertTrue(
+            ring.nodes.run(until: { self.ring.nodes.hosts.allSatisfy { $0.node?.service.keyspace.flushing.isEmpty == true } }))
+    }
+
+    func test_votesForAFlush_commitWithoutTheirCoordinator_andSurviveTheirLeader() {
+        XCTAssertEqual(run("mset {db1}a 1 {db2}b 1"), "+OK")
+        for key in keys {
+            var flush = part("get \(key)", on: key)
+            (flush.commands, flush.flush) = (CommandList(), .databaseZero)
+            XCTAssertNotNil(ask(.run(flush, isShared: false), of: key).flatMap(RunAnswer.init))
+            let cut = ring.nodes.hosts.compactMap { $0.node?.service.latestCut }.max()!
+            guard case .written? = ask(.prepare(flush, participants: anchors, cut: cut), of: key) else { return XCTFail(key) }
+        }
+        ring.nodes.kill(ring.leader)
+        XCTAssertEqual(run("incr {db1}a; incr {db2}b"), ":1 :1")
+        XCTAssertTrue(areVotesGone)
+        XCTAssertEqual(values, "*2 1 1")
+    }
+
     /// Its own node refuses each vote within the turn.
     func test_transaction_atALeaderThatCannotCommit_pausesBetweenItsAttempts() throws {
         let (leader, followers) = (ring.leader, ring.followers)

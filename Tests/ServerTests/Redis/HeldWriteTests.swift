@@ -65,7 +65,7 @@ final class HeldWriteTests: RedisTestCase {
     func test_writesBehindARead_goAsOneSeries() throws {
         clients.layout = .oneShard
         let removals = String(repeating: "HDEL h x;", count: 8)
-        XCTAssertEqual(try rounds(of: arrays("GET k;" + removals + "DEL k")), "r w")
+        XCTAssertEqual(try rounds(of: arrays("GET k;" + removals)), "r w")
     }
 
     func test_commandsThatGoInParts_keepTheOrderOfEachPart() throws {

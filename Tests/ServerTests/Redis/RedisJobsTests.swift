@@ -42,10 +42,10 @@ final class RedisJobsTests: RedisTestCase {
         put((0..<20).map { "k\($0)" })
         answerInAnyOrder()
         let client = try connect()
-        client.send("DBSIZE\r\nRANDOMKEY\r\nSCAN 0 COUNT 1000\r\nFLUSHALL\r\nDBSIZE\r\nRANDOMKEY\r\nKEYS *\r\nPING\r\n")
+        client.send("DBSIZE\r\nRANDOMKEY\r\nSCAN 0 COUNT 1000\r\nWATCH a\r\nDBSIZE\r\nPING\r\n")
         run { client.text.hasSuffix("+PONG\r\n") }
         XCTAssertTrue(client.text.hasPrefix(":20\r\n$"))
-        XCTAssertTrue(client.text.hasSuffix("+OK\r\n:0\r\n$-1\r\n*0\r\n+PONG\r\n"), String(client.text.suffix(60)))
+        XCTAssertTrue(client.text.hasSuffix("+OK\r\n:20\r\n+PONG\r\n"), String(client.text.suffix(60)))
     }
 
     // MARK: Ends
@@ -92,6 +92,7 @@ final class RedisJobsTests: RedisTestCase {
 
     func test_slotThatDoesNotAnswer_endsTheJobWithAnError() throws {
         for job in ["SCAN 0", "KEYS *", "FLUSHALL", "WATCH a b c", "RANDOMKEY"] {
+            redis.redirects = job == "KEYS *" || job == "FLUSHALL"
             let client = try connect()
             client.send(job + "\r\nPING\r\n")
             run { self.sink.pending.count > 1 }
@@ -134,7 +135,8 @@ final class RedisJobsTests: RedisTestCase {
         }
         XCTAssertEqual(scan("MATCH k1? COUNT 50", by: [client]).keys.sorted(), (10..<20).map { "k\($0)" })
 
-        XCTAssertEqual(keys(in: reply(to: "KEYS k{t}*", from: client)).count, 100)
+        redis.redirects = true
+        XCTAssertEqual(keys(in: reply(to: "KEYS k{t}*", from: try connect())).count, 100)
     }
 
     /// A cursor that another node gave.
@@ -182,7 +184,8 @@ final class RedisJobsTests: RedisTestCase {
         XCTAssertEqual(reply(to: "SCAN 0 COUNT 0", from: client), "-ERR syntax error")
     }
 
-    func test_keys_ofManyPagesAndTurns_areAllInTheReply() throws {
+    func test_keys_ofManyPagesAndTurns_inClusterMode_areAllInTheReply() throws {
+        redis.redirects = true
         let keys = (0..<12_000).map { "k{\($0 % 50)}\($0)" }
         put(keys)
         sink.answerAtOnce = { [unowned self] in outcome($0) }
@@ -194,7 +197,8 @@ final class RedisJobsTests: RedisTestCase {
         XCTAssertTrue(lines.filter { $0.hasPrefix("k") }.sorted() == keys.sorted())
     }
 
-    func test_flush_deletesAll_alsoManyKeysOfOneSlot() throws {
+    func test_flush_inClusterMode_deletesAll_alsoManyKeysOfOneSlot() throws {
+        redis.redirects = true
         put((0..<200).map { "k\($0)" } + (0..<2_500).map { "k{t}\($0)" })
         answerInAnyOrder()
         let client = try connect()

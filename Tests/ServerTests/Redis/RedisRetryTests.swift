@@ -34,7 +34,7 @@ final class RedisRetryTests: RedisTestCase {
         for command in [
             "GET dead", "SET dead 1", "INCR dead", "APPEND dead x", "HSET dead f v", "MGET dead a", "DEL dead {dead}2",
             "WATCH dead",
-            "EVAL return(1) 1 dead", "KEYS *",
+            "EVAL return(1) 1 dead",
         ] {
             XCTAssertEqual(try ask([command]), [tryAgain], command)
             XCTAssertEqual(try ask([command, "SET a 1"]), [notDone, "+OK"], command)
@@ -105,7 +105,8 @@ final class RedisRetryTests: RedisTestCase {
         XCTAssertTrue(try ask(["MSET dead 1 a 1"])[0].hasSuffix("; outcome unknown"))
     }
 
-    func test_partlyDoneFlush_hasAnUnknownOutcome() throws {
+    func test_partlyDoneFlush_inClusterMode_hasAnUnknownOutcome() throws {
+        redis.redirects = true
         for command in ["FLUSHALL", "FLUSHDB"] {
             // The slot of `b` is walked over before that of `dead`.
             put(["b", "dead"])

@@ -13,13 +13,14 @@ package enum BundleStep: Equatable, Sendable {
         package init(_ lock: SlotLock.ID, _ effects: SlotEffects = SlotEffects()) { (self.lock, self.effects) = (lock, effects) }
     }
 
-    /// One shard's share of a transaction: either commands, or the effects that its coordinator has computed.
+    /// One shard's share of a transaction: commands, the effects that its coordinator has computed, or a flush.
     package struct Part: Equatable, Sendable {
         package let owner: TransactionID
         /// The part is valid in no other epoch of the shard.
         package let epoch: Epoch
         package var commands: CommandList = CommandList()
         package var holdings: [Holding] = []
+        package var flush: FlushScope?
         /// True if the keyspace events of the commands come back with their replies, for the coordinator to publish.
         package var returnsEvents: Bool = false
 
@@ -95,6 +96,7 @@ extension BundleStep.Part: WireFormat {
         writer.write(commands)
         writer.write(holdings)
         writer.write(returnsEvents)
+        writer.write(flush?.rawValue ?? 0)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -102,6 +104,9 @@ extension BundleStep.Part: WireFormat {
         commands = try reader.read()
         holdings = try reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
         returnsEvents = try reader.readBool()
+        let scope: UInt8 = try reader.readUInt8()
+        flush = FlushScope(rawValue: scope)
+        guard scope == 0 || flush != nil else { throw .invalid("scope of a flush") }
     }
 }
 

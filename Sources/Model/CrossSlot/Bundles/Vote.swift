@@ -39,6 +39,8 @@ package struct Vote: Equatable, Sendable {
         package var keys: [UInt64] = []
         /// See `Draft.packedChanges`.
         package var changes: [UInt8] = []
+        /// If set, all keys of the slots are locked.
+        package var flush: FlushScope?
 
         package init() {}
     }
@@ -53,7 +55,7 @@ package struct Vote: Equatable, Sendable {
 extension Vote: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(participants)
-        writer.write(intent != nil)
+        writer.write(intent.map { $0.flush?.rawValue ?? 1 } ?? UInt8(0))
         guard let intent else { return }
         writer.write(intent.slots)
         writer.write(UInt32(intent.keys.count))
@@ -63,11 +65,14 @@ extension Vote: WireFormat {
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         participants = try reader.readArray(elementBytesMin: 2)
-        guard try reader.readBool() else {
+        let kind: UInt8 = try reader.readUInt8()
+        guard kind != 0 else {
             intent = nil
             return
         }
         var intent: Intent = Intent()
+        intent.flush = FlushScope(rawValue: kind)
+        guard kind == 1 || intent.flush != nil else { throw .invalid("kind of a vote") }
         intent.slots = try reader.readArray(elementBytesMin: 2)
         for _ in 0..<(try reader.readCount(elementBytesMin: 8)) { intent.keys.append(try reader.readUInt64()) }
         intent.changes = try reader.readBytes(max: Limits.valueBytesMax)

@@ -20,6 +20,7 @@ final class PartRunner: ServingPart {
 
     /// - Returns: nil if the commands need the general route.
     func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
+        if let scope = part.flush { return lockAll(for: scope, replica) }
         guard let runner = executor.runner, !isWrite || hasRoom(replica) else { return nil }
         let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
         let draft: Draft = view.draft
@@ -53,6 +54,15 @@ final class PartRunner: ServingPart {
         }
         (intent.keys, intent.changes) = (Self.keyHashes(in: draft), draft.packedChanges)
         return Result(replies: [], intent: intent, events: events, conflict: nil)
+    }
+
+    /// - Returns: nil while a long command or a stored lock holds a slot.
+    private func lockAll(for scope: FlushScope, _ replica: Replica) -> Result? {
+        guard lockTable.lockedSlots(of: replica).isEmpty else { return nil }
+        var intent: Vote.Intent = Vote.Intent()
+        (intent.slots, intent.flush) = (Array(replica.slots), scope)
+        let conflict: Claim? = keyLocks.conflict(of: Claim(scope: .shard, isWrite: true), replica)
+        return Result(replies: [], intent: intent, events: [], conflict: conflict)
     }
 
     private static func keyHashes(in draft: Draft) -> [UInt64] {

@@ -182,6 +182,10 @@ final class Voter: ServingPart {
 
     private func apply(_ intent: Vote.Intent, _ events: [NameEvent], to draft: Draft, _ replica: Replica) {
         replicator.check(intent.slots.allSatisfy(replica.holds), "a shard does not split while it has a prepared vote")
+        if let scope = intent.flush {
+            let others: Set<Database> = scope == .allDatabases ? writeSets.view.occupiedDatabases() : []
+            for database in others.union([.zero]).sorted(by: { $0.number < $1.number }) { draft.flush(database) }
+        }
         draft.events? += events
         let isIntact: Bool = draft.make(packed: intent.changes) { !replicator.isBeyondMemory || !cold.isCold($0, in: $1) }
         if !isIntact { integrity.noteCorruptEntry(in: replica) }
