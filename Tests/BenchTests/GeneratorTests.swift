@@ -275,10 +275,11 @@ final class GeneratorTests: XCTestCase {
         XCTAssertEqual(
             try LayoutQuery.ask([NodeAddress(host: "127.0.0.1", port: node.port)], Access(), on: madeLoop()).primaries,
             [NodeAddress(host: "127.0.0.1", port: 7)])
-        XCTAssertEqual(asked, [["CLUSTER", "NODES"]])
+        XCTAssertEqual(asked, [["CLUSTER", "LEADERS"]])
         for (server, words) in [
-            (try serve { _ in "-ERR unknown command\r\n" }, "CLUSTER NODES: ERR unknown command"),
-            (try serve { _ in nil }, "CLUSTER NODES: closed by the peer"), (try serve { _ in "+OK\r\n" }, "CLUSTER NODES: +OK"),
+            (try serve { _ in "-ERR unknown command\r\n" }, "CLUSTER LEADERS: ERR unknown command"),
+            (try serve { _ in nil }, "CLUSTER LEADERS: closed by the peer"),
+            (try serve { _ in "+OK\r\n" }, "CLUSTER LEADERS: +OK"),
         ] {
             XCTAssertThrowsError(
                 try LayoutQuery.ask([NodeAddress(host: "127.0.0.1", port: server.port)], Access(), on: madeLoop())

@@ -243,6 +243,15 @@ class Gateway(Node):
         with open(os.path.join(self.folder, 'log')) as file: return file.read()
 
 
+def leader_port(node, slot):
+    """The port of the slot's leader, as `node` knows it."""
+    for line in node.ask('CLUSTER', 'LEADERS')[1].decode().splitlines():
+        fields = line.split()
+        ranges = [[int(end) for end in text.split('-')] for text in fields[8:]]
+        if any(ends[0] <= slot <= ends[-1] for ends in ranges): return int(fields[1].rpartition('@')[2])
+    return None
+
+
 class Ring:
     """Nodes of Torc; `nodes` are those that are there."""
 
@@ -290,9 +299,8 @@ class Ring:
         slot = int(self.nodes[0].ask('CLUSTER', 'KEYSLOT', key)[1])
 
         def named():
-            for _, (first, last, (_, primary), *_) in self.nodes[0].ask('CLUSTER', 'SLOTS')[1]:
-                if int(first[1]) <= slot <= int(last[1]):
-                    return next((node for node in self.nodes if node.port == int(primary[1][1])), None)
+            port = leader_port(self.nodes[0], slot)
+            return next((node for node in self.nodes if node.port == port), None)
         return until(named, 30, f'slot {slot} is led')
 
     def order(self, *words):

@@ -16,7 +16,7 @@ from redis.retry import Retry
 
 import settings
 from guarded import GuardedCase
-from processes import HOST, Gateway, free_ports, until
+from processes import HOST, Gateway, free_ports, leader_port, until
 from sentinel_clients.rings import QuickCuttableRing
 from test_secret import order
 from wire import Link
@@ -90,8 +90,7 @@ class GatewayTests(unittest.TestCase):
 
     def leader(self):
         slot = int(self.ring.nodes[0].ask('CLUSTER', 'KEYSLOT', 'db1')[1])
-        ranges = self.ring.nodes[0].ask('CLUSTER', 'SLOTS')[1]
-        port = next(int(primary[1][1][1]) for _, (first, last, primary, *_) in ranges if int(first[1]) <= slot <= int(last[1]))
+        port = leader_port(self.ring.nodes[0], slot)
         return next(node for node in self.ring.nodes if node.door.port == port)
 
     def others(self, victim): return [node for node in self.ring.nodes if node is not victim]

@@ -203,7 +203,7 @@ class Introspection(unittest.TestCase):
     def test_command_info_says_what_redis_says(self):
         """All of it, of every command: flags, categories, tips, ranges of keys, and what is beneath."""
         names, own = self.listed()
-        if targets.is_torc(): self.assertEqual(own, {'client|consistency', 'client|pipeline-order'})
+        if targets.is_torc(): self.assertEqual(own, {'client|consistency', 'client|pipeline-order', 'cluster|leaders'})
         for protocol in (2, 3):
             replies = self.both('COMMAND', 'INFO', *names, protocol=protocol)
             for name, mine, yours in zip(names, replies[0][1], replies[1][1]):

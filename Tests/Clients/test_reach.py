@@ -90,9 +90,7 @@ class ReachTests(unittest.TestCase):
         self.fail(f'{node.name} leads nothing')
 
     def ring_leader(self, key):
-        slot = int(self.c.ask('CLUSTER', 'KEYSLOT', key)[1])
-        return next(primary[1] for first, last, primary, *_ in self.client(self.c).execute_command('CLUSTER', 'SLOTS')
-                    if first <= slot <= last)
+        return processes.leader_port(self.c, int(self.c.ask('CLUSTER', 'KEYSLOT', key)[1]))
 
     def torc(self, *words):
         servers = f'{HOST}:{self.a.port},{HOST}:{self.b.port}'

@@ -89,7 +89,7 @@ final class TorcBenchTests: IntegrationTestCase {
             (["-server", "127.0.0.1:\(port)", "-requests", "1"], 3, "connection refused"),
             (
                 ["-server", "127.0.0.1:\(port)", "-cluster", "-load", "no"], 3,
-                "does not answer CLUSTER NODES: connection refused"
+                "does not answer CLUSTER LEADERS: connection refused"
             ),
             (["-server", "redis://127.0.0.1:\(port)", "-cluster"], 2, "-cluster asks nodes of Torc"),
             (["-mix", "scan:1"], 2, "\"scan\" is not one of"), (["-wait", "1"], 2, "-wait needs"),

@@ -1,6 +1,6 @@
 import TorcModel
 
-/// Who leads which slot, as a node tells it with CLUSTER NODES.
+/// Who leads which slot, as a node tells it with CLUSTER LEADERS.
 ///
 /// Every slot has exactly one primary in it.
 struct Layout: Equatable {
@@ -13,7 +13,7 @@ struct Layout: Equatable {
     /// What stands before the slots of a line: id, address, flags, master, ping, pong, epoch, link.
     private static let fieldsBeforeSlots = 8
 
-    /// Reads the lines of CLUSTER NODES.
+    /// Reads the lines of CLUSTER LEADERS.
     /// - Throws: where a line makes no sense, or a slot has no primary, or two of them.
     init(nodes text: String) throws(BenchError) {
         var primaries: [NodeAddress] = []
@@ -21,7 +21,7 @@ struct Layout: Equatable {
         for line in text.split(whereSeparator: \.isNewline) {
             let fields = line.split(separator: " ")
             guard fields.count >= Layout.fieldsBeforeSlots, let address = Layout.address(fields[1]) else {
-                throw BenchError("a line of CLUSTER NODES makes no sense: \(line.prefix(100))")
+                throw BenchError("a line of CLUSTER LEADERS makes no sense: \(line.prefix(100))")
             }
             // In brackets stand slots that move in Redis Cluster; they are in the ranges too.
             let ranges = fields[Layout.fieldsBeforeSlots...].filter { !$0.hasPrefix("[") }
@@ -53,9 +53,9 @@ struct Layout: Equatable {
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard (1...2).contains(ends.count), let first = ends[0], let last = ends[ends.count - 1],
             first >= 0, first <= last, last < Slot.count
-        else { throw BenchError("CLUSTER NODES names slots that there are not: \(text.prefix(100))") }
+        else { throw BenchError("CLUSTER LEADERS names slots that there are not: \(text.prefix(100))") }
         for slot in first...last {
-            guard owners[slot] == none else { throw BenchError("CLUSTER NODES names two primaries of slot \(slot)") }
+            guard owners[slot] == none else { throw BenchError("CLUSTER LEADERS names two primaries of slot \(slot)") }
             owners[slot] = primary
         }
     }

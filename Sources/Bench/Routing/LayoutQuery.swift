@@ -5,15 +5,15 @@ import TorcUV
 /// Asks a node who leads which slot. It speaks Redis's protocol on the same port as its own.
 enum LayoutQuery {
     private static let patience = Duration.seconds(5)
-    private static let question = Array("*2\r\n$7\r\nCLUSTER\r\n$5\r\nNODES\r\n".utf8)
+    private static let question = Array("*2\r\n$7\r\nCLUSTER\r\n$7\r\nLEADERS\r\n".utf8)
 
     /// Asks the first one that is named. Runs the loop until the answer is there.
     static func ask(_ addresses: [NodeAddress], _ access: Access, on loop: Loop) throws(BenchError) -> Layout {
         guard let address = addresses.first else { throw BenchError("-cluster: -server names no node") }
         switch answer(of: address, access, on: loop) {
         case .text(let text): return try Layout(nodes: text)
-        case .refused(let words): throw BenchError("-cluster: \(address) does not answer CLUSTER NODES: \(words)")
-        case .incomplete: throw BenchError("-cluster: no answer of \(address) to CLUSTER NODES within \(patience)")
+        case .refused(let words): throw BenchError("-cluster: \(address) does not answer CLUSTER LEADERS: \(words)")
+        case .incomplete: throw BenchError("-cluster: no answer of \(address) to CLUSTER LEADERS within \(patience)")
         }
     }
 

@@ -22,6 +22,8 @@ package struct SlotLeaders {
         }
     }
 
+    package init(only leader: Member) { ranges = [Range(first: 0, last: Slot.count - 1, primary: leader)] }
+
     package func led(by member: Member) -> [Range] { ranges.filter { $0.primary == member } }
 
     package var slots: Int { ranges.reduce(0) { $0 + $1.last - $1.first + 1 } }

@@ -20,7 +20,8 @@ package enum Help {
             "UNBLOCK <id> [TIMEOUT|ERROR]", "UNPAUSE",
         ],
         "CLUSTER": [
-            "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LINKS", "MYID", "MYSHARDID",
+            "COUNTKEYSINSLOT <slot>", "GETKEYSINSLOT <slot> <count>", "INFO", "KEYSLOT <key>", "LEADERS", "LINKS", "MYID",
+            "MYSHARDID",
             "NODES", "SHARDS", "SLOTS",
         ],
         "COMMAND": [

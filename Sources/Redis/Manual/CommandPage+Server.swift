@@ -165,6 +165,9 @@ extension CommandPage {
                     .init("info", 2, "3.0.0", flags: "stale", tips: "nondeterministic_output", "Whether every slot is led."),
                     .init("keyslot", 3, "3.0.0", flags: "stale", cost: "O(N)", takes: "key:string", "In which slot a key is."),
                     .init(
+                        "leaders", 2, "", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
+                        "Like NODES, with each slot's real leader."),
+                    .init(
                         "links", 2, "7.0.0", flags: "stale", tips: "nondeterministic_output", cost: "O(N)",
                         "To which nodes this one is connected."),
                     .init("myid", 2, "3.0.0", flags: "stale", "What this node is called in the cluster."),

@@ -28,7 +28,8 @@ extension RedisNode {
         switch (name, command.count) {
         case ("slots", 2): writeSlots(ring, &writer)
         case ("shards", 2): writeShards(ring, &writer)
-        case ("nodes", 2): writer.text(lines(ring))
+        case ("nodes", 2): writer.text(lines(ring, master: onlyMaster(of: ring)))
+        case ("leaders", 2): writer.text(lines(ring, master: nil))
         case ("info", 2): writer.text(summary(ring))
         case ("myid", 2), ("myshardid", 2): writer.bulk(ring.member.clusterID)
         case ("links", 2): writeLinks(ring, &writer)
@@ -51,10 +52,19 @@ extension RedisNode {
         return .answered
     }
 
+    /// Nil in cluster mode. Otherwise every node answers for the whole ring, so a client that adds up the masters must find only one.
+    private func onlyMaster(of ring: any RingView) -> Member? {
+        redirects ? nil : ring.configuration(of: Slot(key: []))?.primary
+    }
+
+    private func table(of ring: any RingView) -> SlotLeaders {
+        onlyMaster(of: ring).map(SlotLeaders.init(only:)) ?? SlotLeaders(ring)
+    }
+
     private func writeSlots(_ ring: any RingView, _ writer: inout RESPWriter) {
         // Only each range's leader is listed: every node leads some slots, and clients keep one role per address.
         let records = records(ring)
-        let ranges = SlotLeaders(ring).ranges.filter { records[$0.primary] != nil }
+        let ranges = table(of: ring).ranges.filter { records[$0.primary] != nil }
         writer.array(ranges.count)
         for range in ranges {
             writer.array(3)
@@ -69,9 +79,10 @@ extension RedisNode {
     }
 
     private func writeShards(_ ring: any RingView, _ writer: inout RESPWriter) {
-        let table = SlotLeaders(ring)
-        writer.array(ring.nodes.count)
-        for record in ring.nodes {
+        let (table, master): (SlotLeaders, Member?) = (self.table(of: ring), onlyMaster(of: ring))
+        let shards: [RingRecord] = ring.nodes.filter { master == nil || $0.member == master }
+        writer.array(shards.count)
+        for record in shards {
             let led = table.led(by: record.member)
             writer.map(2)
             writer.bulk("slots")
@@ -97,18 +108,19 @@ extension RedisNode {
         }
     }
 
-    private func lines(_ ring: any RingView) -> String {
-        let table = SlotLeaders(ring)
+    private func lines(_ ring: any RingView, master: Member?) -> String {
+        let table: SlotLeaders = master.map(SlotLeaders.init(only:)) ?? SlotLeaders(ring)
         return ring.nodes.map { record in
             let address = "\(record.address.host):\(record.address.port)@\(record.address.port)"
-            let flags = record.member == ring.member ? "myself,master" : "master"
+            let followed: Member? = master == record.member ? nil : master
+            let flags: String = (record.member == ring.member ? "myself," : "") + (followed == nil ? "master" : "slave")
             let isAlive = ring.isAlive(record.node)
             let slots = table.led(by: record.member).map { range in
                 range.first == range.last ? "\(range.first)" : "\(range.first)-\(range.last)"
             }
             return
                 ([
-                    record.member.clusterID, address, isAlive ? flags : flags + ",fail", "-", "0", "0",
+                    record.member.clusterID, address, isAlive ? flags : flags + ",fail", followed?.clusterID ?? "-", "0", "0",
                     "\(record.incarnation)", isAlive ? "connected" : "disconnected",
                 ] + slots).joined(separator: " ") + "\n"
         }.joined()
@@ -122,7 +134,7 @@ extension RedisNode {
             ("cluster_slots_assigned", "\(table.slots)"), ("cluster_slots_ok", "\(led)"),
             ("cluster_slots_pfail", "0"), ("cluster_slots_fail", "\(table.slots - led)"),
             ("cluster_known_nodes", "\(ring.nodes.count)"),
-            ("cluster_size", "\(Set(table.ranges.map(\.primary)).count)"),
+            ("cluster_size", "\(redirects ? Set(table.ranges.map(\.primary)).count : 1)"),
             ("cluster_current_epoch", "0"), ("cluster_my_epoch", "0"),
         ]
         return fields.map { "\($0):\($1)\r\n" }.joined()
