@@ -141,12 +141,12 @@ let package = Package(
         layer(
             "TorcStorage",
             on: ["TorcStore", "TorcModel", "TorcBase", "CTorcAIO", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
-        layer("TorcCrypto", on: ["CTorcOpenSSL"]),
+        layer("TorcCrypto", on: ["TorcBase", "CTorcOpenSSL"]),
         layer("TorcUV", on: ["TorcBase", "TorcCrypto", "CTorcUV"]),
         layer("TorcS3", on: ["TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         layer("TorcFlags", on: ["CTorcGNU", "CTorcCommit"]),
-        layer("TorcConsole", on: ["TorcFlags", "TorcBase"]),
+        layer("TorcConsole", on: ["TorcFlags", "TorcBase", "TorcCrypto"]),
         layer("TorcBackupFiles", on: ["TorcS3", "TorcConsole", "TorcCrypto", "TorcBase"]),
         layer("TorcSetup", on: ["TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         layer("TorcRestart", on: ["TorcClient", "TorcConsole", "TorcFlags", "TorcProtocol", "TorcModel"]),
@@ -158,12 +158,14 @@ let package = Package(
             "TorcProcedures",
             on: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcLua"]),
         layer(
+            "TorcSnapshot", on: ["TorcCommands", "TorcConsole", "TorcRedis", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase"]),
+        layer(
             "TorcConnections",
             on: [
                 "TorcCluster", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
                 "CTorcCommit",
             ]),
-        layer("TorcRedisServer", on: ["TorcConnections", "TorcProcedures", "TorcEngine", "TorcRDB"]),
+        layer("TorcRedisServer", on: ["TorcConnections", "TorcProcedures", "TorcEngine", "TorcRDB", "TorcSnapshot"]),
         layer("TorcHTTPServer", on: ["TorcConnections", "CTorcBoard"]),
         layer("TorcServer", on: ["TorcRedisServer", "TorcHTTPServer", "TorcConnections", "TorcStorage"]),
         tool("TorcHistory", on: ["TorcBase"]),
@@ -187,7 +189,7 @@ let package = Package(
             on: [
                 "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
                 "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
-                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "TorcRestart", "CTorcGNU",
+                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "TorcRestart", "TorcSnapshot", "CTorcGNU",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),

@@ -18,6 +18,8 @@ package protocol ByteSink: AnyObject {
     func discard()
 }
 
+extension BackupFile: ByteSource, ByteSink {}
+
 /// Shows on a terminal how much of a source has been read.
 package final class ProgressSource: ByteSource {
     private let source: any ByteSource

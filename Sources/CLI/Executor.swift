@@ -7,15 +7,28 @@ import TorcSetup
 
 /// Carries out commands and prints what comes of them.
 struct Executor {
-    let client: TorcClient
+    var client: TorcClient
     /// That the user named.
     let servers: [NodeAddress]
     let timeout: Duration
     let consistency: Consistency
     /// Nil: the user named none.
-    let database: Database?
+    var database: Database?
     let printsJSON: Bool
     var printer: Printer
+
+    /// SELECT: later commands go to that database.
+    mutating func select(_ arguments: ArraySlice<[UInt8]>) throws(UsageError) {
+        guard arguments.count == 1, let number = arguments.first.flatMap({ Int(Command.text($0)) }), let chosen = Database(number)
+        else { throw UsageError("SELECT takes a database from 0 to \(Database.count - 1)") }
+        var options: ClientOptions = client.options
+        options.database = number
+        do { client = try TorcClient(servers: servers.map(\.description), options: options) } catch {
+            throw UsageError(error.message)
+        }
+        database = chosen
+        printer.line("OK")
+    }
 
     /// - Returns: nil when the command is to end.
     func run(_ words: [[UInt8]]) -> ExitCode? {

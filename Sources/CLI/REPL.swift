@@ -15,12 +15,14 @@ struct REPL {
             executor.printer.inputLine += 1
             guard let result = run(line) else { return code }
             if result != .ok { code = result }
+            // The rest would go to the wrong database.
+            if result != .ok, Self.isSelect(line) { return code }
         }
         return code
     }
 
     /// With editing, history and completion.
-    func runOnTerminal() -> ExitCode {
+    mutating func runOnTerminal() -> ExitCode {
         // A shell may have started this in the background of a script, where Ctrl-C is ignored.
         signal(SIGINT, SIG_DFL)
         let editor = LineEditor(history: HistoryFile.path, completions: Command.names, flags: Command.flags)
@@ -35,11 +37,18 @@ struct REPL {
         line.first { $0 != 0x20 && $0 != 0x09 } == UInt8(ascii: "#")
     }
 
+    private static func isSelect(_ line: [UInt8]) -> Bool {
+        let name: [UInt8] = Array(line.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }.filter { !"\"'".utf8.contains($0) })
+        return Command.text(name).uppercased() == "SELECT"
+    }
+
     /// - Returns: nil when the line says to end.
-    private func run(_ line: [UInt8]) -> ExitCode? {
+    private mutating func run(_ line: [UInt8]) -> ExitCode? {
         do throws(UsageError) {
             let words = REPL.isComment(line) ? [] : try Words.split(line)
-            return words.isEmpty ? .ok : executor.run(words)
+            guard Self.isSelect(line) else { return words.isEmpty ? .ok : executor.run(words) }
+            try executor.select(words.dropFirst())
+            return .ok
         } catch {
             executor.printer.error(error.message)
             return .usage

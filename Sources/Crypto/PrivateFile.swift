@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// A small file with a password or with secrets. No error quotes its content.
 package struct PrivateFile: Sendable {
@@ -18,14 +19,14 @@ package struct PrivateFile: Sendable {
 
     /// Its lines in UTF-8, without blank ones and without spaces around them, however an editor saved them.
     package func lines() throws(Failure) -> [[UInt8]] {
-        let text = Self.decode(try content())
+        let text = TextFile.utf8(of: try content())
         guard !text.contains(0) else { throw failure("not a text file; save it as UTF-8") }
         let isBlank = { (byte: UInt8) in byte == 0x20 || byte == 0x09 }
         return text.split { $0 == 0x0A || $0 == 0x0D }
             .map { Array($0.drop(while: isBlank).reversed().drop(while: isBlank).reversed()) }.filter { !$0.isEmpty }
     }
 
-    package func text() throws(Failure) -> String { String(decoding: Self.decode(try content()), as: UTF8.self) }
+    package func text() throws(Failure) -> String { String(decoding: TextFile.utf8(of: try content()), as: UTF8.self) }
 
     /// Writes a file that does not exist yet, durably and for its owner alone.
     package func create(_ text: String) throws(Failure) {
@@ -77,15 +78,5 @@ package struct PrivateFile: Sendable {
             if count > 0 { bytes += piece[..<count] } else if errno != EINTR { throw systemFailure }
         }
         throw failure("larger than \(Self.bytesMax / 1024) KiB; is it the right file?")
-    }
-
-    private static func decode(_ bytes: [UInt8]) -> [UInt8] {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
-        guard bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) else { return bytes }
-        let high = bytes[0] == 0xFF ? 1 : 0
-        let units = stride(from: 2, to: bytes.count - 1, by: 2).map {
-            UInt16(bytes[$0 + high]) << 8 | UInt16(bytes[$0 + 1 - high])
-        }
-        return Array(String(decoding: units, as: UTF16.self).utf8)
     }
 }

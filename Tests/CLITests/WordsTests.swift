@@ -7,42 +7,25 @@ final class WordsTests: XCTestCase {
         try Words.split(Array(line.utf8)).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    func test_split_plainAndQuoted_areWords() throws {
+    func test_split_givesTheWordsOfRedisCLI() throws {
         for (line, words) in [
             ("", []), ("  \t\r\n ", []), ("GET a", ["GET", "a"]), ("  SET  a   b ", ["SET", "a", "b"]),
             (#"SET a "b c""#, ["SET", "a", "b c"]), ("SET a 'b \"c\" \\n'", ["SET", "a", "b \"c\" \\n"]),
-            (#"SET a """#, ["SET", "a", ""]), ("''", [""]), (#"a"b c"'d e'f"#, ["ab cd ef"]),
-            (#"a\ b \"c\" \\"#, ["a b", "\"c\"", "\\"]), (#""\n\t\r\"\\\q\x41""#, ["\n\t\r\"\\qA"]),
-            ("Ä ö😀", ["Ä", "ö😀"]),
+            (#"SET a """#, ["SET", "a", ""]), ("''", [""]), (#"App\Models\User a\"#, [#"App\Models\User"#, #"a\"#]),
+            (#""\n\t\r\"\\\q\x41""#, ["\n\t\r\"\\qA"]), ("Ä ö😀", ["Ä", "ö😀"]), ("SET a it’s", ["SET", "a", "it’s"]),
+            (#"SET a "say “b”" '“c”'"#, ["SET", "a", "say “b”", "“c”"]), (#"'{"beta":true}'"#, [#"{"beta":true}"#]),
         ] as [(String, [String])] {
             XCTAssertEqual(try split(line), words, line)
         }
     }
 
-    /// As an editor makes them of straight ones.
-    func test_split_curlyQuotes_areQuotesAroundAWord_andLettersElsewhere() throws {
-        for (line, words) in [
-            ("SET name “Ada Lovelace”", ["SET", "name", "Ada Lovelace"]), ("SET a ‘b c’ TTL 1", ["SET", "a", "b c", "TTL", "1"]),
-            ("SET a „b c“", ["SET", "a", "b c"]), (#"SET a “say "hi"\n”"#, ["SET", "a", "say \"hi\"\n"]),
-            ("SET a it’s", ["SET", "a", "it’s"]), ("SET a “", ["SET", "a", "“"]), ("SET a “b", ["SET", "a", "“b"]),
-            (#"SET a "“b”""#, ["SET", "a", "“b”"]), ("SET a “”", ["SET", "a", ""]), ("SET a ‘it’s’", ["SET", "a", "it’s"]),
-        ] as [(String, [String])] {
-            XCTAssertEqual(try split(line), words, line)
-        }
-    }
-
-    func test_split_hexEscapes_giveAnyByte() throws {
-        XCTAssertEqual(try Words.split(Array(#""\xff\x00\0""#.utf8)), [[0xFF, 0, 0]])
-    }
-
-    func test_split_unfinished_saysWhat() {
-        for (line, message) in [
-            ("\"a", "a quote \" is not closed"), ("SET a 'b", "a quote ' is not closed"),
-            ("a\\", "a backslash stands at the end"), ("\"\\x4\"", "\\x needs two hexadecimal digits"),
-            ("\"\\x\"", "\\x needs two hexadecimal digits"),
+    func test_split_refusesWhatIsAmbiguous_andNamesTheCause() {
+        for (line, cause) in [
+            ("\"a", "not closed"), ("SET a it's", "not closed"), (#"SET flags {"beta":true}"#, "no space follows"),
+            ("SET name “Ada Lovelace”", "curly quote"), ("SET \"a b\" ‘c’", "curly quote"), ("G\0E\0T\0", "UTF-16"),
         ] {
             XCTAssertThrowsError(try split(line), line) {
-                XCTAssertEqual($0 as? UsageError, UsageError(message), line)
+                XCTAssertEqual(($0 as? UsageError)?.message.contains(cause), true, line)
             }
         }
     }

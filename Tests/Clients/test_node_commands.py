@@ -1,5 +1,6 @@
 """What tools call in passing, the settings for idle connections, and the commands and fields of Redis 7.2."""
 import functools
+import pathlib
 import time
 import unittest
 
@@ -55,11 +56,26 @@ class NodeCommands(unittest.TestCase):
         self.assertEqual(client('WAITAOF 0 0 0'), [0, 0])
         self.assertIn(b'-fsync always', client('WAITAOF 0 1 0'))
 
-    def test_save_on_disk_succeeds_and_lastsave_advances(self) -> None:
+    def test_save_on_disk_writes_the_file_that_config_names(self) -> None:
         client = self.connect(synced_node())
+        path = pathlib.Path(*(client(f'CONFIG GET {name}')[1].decode() for name in ('dir', 'dbfilename')))
+        self.assertEqual([client('SET saved first'), client('SAVE'), client('BGSAVE x')], [b'OK', b'OK', b'ERR syntax error'])
+        self.assertIn(b'first', path.read_bytes())
         before = client('LASTSAVE')
-        self.assertEqual([client('SAVE'), client('BGSAVE'), client('BGSAVE x')], [b'OK', b'Background saving started', b'ERR syntax error'])
+        until(lambda: int(client('TIME')[0]) > before, 10, 'a later second')
+        self.assertEqual(client('LASTSAVE'), before)
+        self.assertEqual([client('SET saved second'), client('BGSAVE')], [b'OK', b'Background saving started'])
         until(lambda: client('LASTSAVE') > before, 10, 'a later save')
+        self.assertIn(b'second', path.read_bytes())
+
+    def test_a_save_that_cannot_write_says_so_and_keeps_lastsave(self) -> None:
+        client = self.connect(synced_node())
+        obstacle = pathlib.Path(client('CONFIG GET dir')[1].decode(), 'dump.rdb.partial')
+        obstacle.mkdir()
+        self.addCleanup(obstacle.rmdir)
+        before = client('LASTSAVE')
+        self.assertIn(b'cannot write', client('SAVE'))
+        self.assertEqual((client.info('persistence')['rdb_last_bgsave_status'], client('LASTSAVE')), ('err', before))
 
     def test_waitaof_counts_the_local_sync_and_waits_for_replicas(self) -> None:
         client = self.connect(synced_node())

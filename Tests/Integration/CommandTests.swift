@@ -72,12 +72,23 @@ final class CommandTests: IntegrationTestCase {
     func test_pipe_fileAsPeopleSaveIt_isRead() throws {
         let node = try startLoneNode()
         let lines =
-            "\u{FEFF}# what follows is for the test\r\n\r\nSET name “Ada Lovelace”\r\nGET name\r\nNONSENSE\r\nGET name\r\n"
+            "\u{FEFF}# what follows is for the test\r\n\r\nSET name \"Ada Lovelace\"\r\nGET name\r\nNONSENSE\r\nGET name\r\n"
         let file = "\(folder)/commands.txt"
         try Data(lines.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }).write(to: URL(fileURLWithPath: file))
         let process = try torc(node, [], input: .file(path: file))
         XCTAssertEqual(process.outputLines, ["OK", "Ada Lovelace", "Ada Lovelace"])
         XCTAssertEqual(process.errors, "torc: line 5: unknown command NONSENSE; HELP shows all\n")
+        XCTAssertEqual(process.exitCode, 2)
+    }
+
+    func test_select_choosesTheDatabaseOfLaterLines_andEndsTheInputIfItIsRefused() throws {
+        let node = try startLoneNode()
+        let file = "\(folder)/select.txt"
+        try Data("SET a 0\nselect 1\nSET a A\\B\nGET a\nSELECT 0\nGET a\nSELECT 256\nSET a 2\n".utf8)
+            .write(to: URL(fileURLWithPath: file))
+        let process = try torc(node, [], input: .file(path: file))
+        XCTAssertEqual(process.outputLines, ["OK", "OK", "OK", "A\\B", "OK", "0"])
+        XCTAssertEqual(process.errors, "torc: line 7: SELECT takes a database from 0 to 255\n")
         XCTAssertEqual(process.exitCode, 2)
     }
 

@@ -131,8 +131,8 @@ final class SettingsFileTests: XCTestCase {
         try assertRefused("blank", Array("\u{FEFF} \r\n\t".utf8), "is empty")
         try assertRefused(
             "huge", Array(repeating: 0x23, count: 1 << 20 + 1), "has more than 1 MiB, so it is no configuration file")
-        for bytes: [UInt8] in [[0xFF, 0xFE, 0x61, 0], [0xFE, 0xFF, 0, 0x61], [0x61, 0, 0x3D, 0], [0, 0x61, 0, 0x3D]] {
-            try assertRefused("wide", bytes, "is in UTF-16; save it as UTF-8")
+        for bytes: [UInt8] in [[0x61, 0, 0x3D, 0], [0, 0x61, 0, 0x3D]] {
+            try assertRefused("wide", bytes, "has a zero byte; if it is UTF-16, save it as UTF-8")
         }
     }
 }

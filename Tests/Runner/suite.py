@@ -24,7 +24,7 @@ TIERS = {
     Tier.GATE: named('Integration.', 'AtomicTests BackupTests CrashTests FullDiskTests OldFolderTests PauseTests RingChangeTests '
                                       'SyncTests TortureTests')
     | named('clients.test_', 'across_databases backup backup_configuration collections cross_slot databases degraded differential lua '
-                             'one_shard order pubsub scripts streams transactions'),
+                             'one_moment one_shard order pauses pubsub scripts streams transactions'),
     Tier.ALL: named('SimulatorTests.', 'DebugBuildTests FreshSeedTests'),
 }
 LANES = {

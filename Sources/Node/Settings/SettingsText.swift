@@ -1,4 +1,5 @@
 import Glibc
+import TorcBase
 
 /// The bytes of a file of settings.
 enum SettingsText {
@@ -10,8 +11,11 @@ enum SettingsText {
         guard bytes.count <= bytesMax else {
             throw SettingsError("\(shown): has more than 1 MiB, so it is no configuration file")
         }
-        try check(bytes, shown)
-        return bytes
+        let text: [UInt8] = TextFile.utf8(of: bytes)
+        guard !text.contains(0) else { throw SettingsError("\(shown): \(TextFile.zeroByteReason)") }
+        // A node that took it for a file without a wish would make a ring of its own.
+        guard text.contains(where: { $0 > 0x20 }) else { throw SettingsError("\(shown): is empty") }
+        return text
     }
 
     /// Reads a file or pipe to its end, or until it has more than `bytesMax` bytes.
@@ -30,14 +34,5 @@ enum SettingsText {
             bytes += piece[..<count]
         }
         return bytes
-    }
-
-    private static func check(_ bytes: [UInt8], _ shown: String) throws(SettingsError) {
-        if bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF]) || bytes.prefix(2).contains(0) {
-            throw SettingsError("\(shown): is in UTF-16; save it as UTF-8")
-        }
-        let text = bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? bytes.dropFirst(3) : bytes[...]
-        // A node that took it for a file without a wish would make a ring of its own.
-        guard text.contains(where: { $0 > 0x20 }) else { throw SettingsError("\(shown): is empty") }
     }
 }

@@ -32,6 +32,7 @@ extension RedisNode: CommandServer {
         tracking.feed = nil
         channels.router = nil
         scriptLease.close()
+        saves.close()
         idleClients.close()
     }
 

@@ -23,7 +23,7 @@ extension RedisNode {
         parameters += [
             ("client-output-buffer-limit", "normal 0 0 0 slave 0 0 0 pubsub \(clients.limits.subscriberBytesMax) 0 0"),
             ("databases", "\(Database.count)"), ("save", ""), ("requirepass", ""), ("acl-pubsub-default", "resetchannels"),
-            ("enable-debug-command", allowsDebug ? "yes" : "no"),
+            ("dbfilename", Saves.fileName), ("enable-debug-command", allowsDebug ? "yes" : "no"),
         ]
         parameters += Self.fixedSettings + settings.current.listing.map { ($0.key.text, $0.valueText) }
         return parameters.sorted { $0.name < $1.name }

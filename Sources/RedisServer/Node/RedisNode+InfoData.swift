@@ -54,15 +54,19 @@ extension RedisNode {
     /// Zeros for fields that do not apply to Torc.
     private func none(_ names: [String]) -> [(String, String)] { names.map { ($0, "0") } }
 
-    /// Every acknowledged write is in the log, and no snapshots are saved.
+    /// Every acknowledged write is in the log, so no change counts as unsaved.
     func persistenceFields() -> [(String, String)] {
         let hasLog: String = isOnDisk ? "1" : "0"
+        func seconds(_ time: Duration?) -> String { "\(time?.components.seconds ?? -1)" }
         return [
             ("loading", "0"), ("async_loading", "0"), ("current_cow_peak", "0"), ("current_cow_size", "0"),
             ("current_cow_size_age", "0"), ("current_fork_perc", "0.00"), ("current_save_keys_processed", "0"),
-            ("current_save_keys_total", "0"), ("rdb_changes_since_last_save", "0"), ("rdb_bgsave_in_progress", "0"),
-            ("rdb_last_save_time", "\(lastSaveSeconds)"), ("rdb_last_bgsave_status", "ok"), ("rdb_last_bgsave_time_sec", "-1"),
-            ("rdb_current_bgsave_time_sec", "-1"), ("rdb_saves", "0"), ("rdb_last_cow_size", "0"),
+            ("current_save_keys_total", "0"), ("rdb_changes_since_last_save", "0"),
+            ("rdb_bgsave_in_progress", saves.runningTime == nil ? "0" : "1"), ("rdb_last_save_time", "\(lastSaveSeconds)"),
+            ("rdb_last_bgsave_status", saves.hasLastFailed ? "err" : "ok"),
+            ("rdb_last_bgsave_time_sec", seconds(saves.lastDuration)),
+            ("rdb_current_bgsave_time_sec", seconds(saves.runningTime)), ("rdb_saves", "\(saves.count)"),
+            ("rdb_last_cow_size", "0"),
             ("rdb_last_load_keys_expired", "0"), ("rdb_last_load_keys_loaded", "0"), ("aof_enabled", hasLog),
             ("aof_rewrite_in_progress", "0"), ("aof_rewrite_scheduled", "0"), ("aof_last_rewrite_time_sec", "-1"),
             ("aof_current_rewrite_time_sec", "-1"), ("aof_last_bgrewrite_status", "ok"), ("aof_rewrites", "0"),

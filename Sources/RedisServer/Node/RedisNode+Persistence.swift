@@ -2,19 +2,38 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// SAVE, BGSAVE, LASTSAVE and WAITAOF. A node on disk logs every write, so these commands write nothing. They fail on a node that
-/// cannot keep what their reply would promise.
+/// SAVE, BGSAVE, LASTSAVE and WAITAOF. They fail on a node that cannot keep what their reply would promise.
 extension RedisNode {
     var isOnDisk: Bool { parameter("appendonly") == "yes" }
     private var syncsEveryWrite: Bool { isOnDisk && parameter("appendfsync") == "always" }
 
-    /// Unix seconds: now for a node on disk, so that a tool that waits for a later save goes on. Otherwise the node's start.
-    var lastSaveSeconds: UInt64 { isOnDisk ? clients.loop.walltime / 1_000 : startSeconds }
+    var dataFolder: String? { isOnDisk ? parameter("dir") : nil }
+    var lastSaveSeconds: UInt64 { saves.lastSuccess ?? startSeconds }
 
-    func takeSave(_ kind: NodeCommand, _ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) {
+    /// A job, so that the file has the earlier writes of a pipeline.
+    func takeSave(_ kind: NodeCommand, _ command: RESPCommand) throws(RedisFault) -> ClosureJob {
         guard command.count == 1 || command.count == 2 && command.slice(1).means("schedule") else { throw .syntax }
-        guard isOnDisk else { throw RedisFault("ERR this node keeps no data on disk; torc backup saves the ring's data") }
-        if kind == .save { writer.ok() } else { writer.simple("Background saving started") }
+        guard kind == .backgroundSave else { return ClosureJob { [self] in save(for: $0) } }
+        return ClosureJob({ [self] in $0.finish(saveInBackground) }, inTransaction: saveInBackground)
+    }
+
+    private func save(for conversation: RedisConversation) {
+        do throws(RedisFault) {
+            try saves.begin(at: self) { [weak conversation] failure in
+                conversation?.finish { if let failure { $0.refuse(failure) } else { $0.ok() } }
+            }
+        } catch {
+            conversation.fail(error)
+        }
+    }
+
+    private func saveInBackground(_ writer: inout RESPWriter) {
+        do throws(RedisFault) {
+            try saves.begin(at: self)
+            writer.simple("Background saving started")
+        } catch {
+            writer.refuse(error)
+        }
     }
 
     func takeSyncWait(

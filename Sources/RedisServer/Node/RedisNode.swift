@@ -54,6 +54,7 @@ package final class RedisNode {
     let idleClients: IdleClients = IdleClients()
     /// The resident memory of the process before it served a client.
     let startupBytes: UInt64 = UInt64(TorcUV.Process.residentBytes)
+    let saves: Saves = Saves()
     let earlyWrites: EarlyWrites = EarlyWrites()
     let channels = Channels()
     let tracking: Tracking = Tracking()
@@ -143,7 +144,7 @@ package final class RedisNode {
         case .unsubscribe(let kind): conversation.unsubscribe(kind, command)
         case .publish(let kind): try publish(kind, command, &writer)
         case .monitor: takeMonitor(of: conversation, &writer)
-        case .save, .backgroundSave: try takeSave(kind, command, &writer)
+        case .save, .backgroundSave: return .job(try takeSave(kind, command))
         case .waitForSync: return try takeSyncWait(command, of: conversation, &writer)
         case .replicationOptions:
             try conversation.snapshotRequest.take(options: command)

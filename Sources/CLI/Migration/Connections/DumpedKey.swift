@@ -2,23 +2,15 @@ import TorcProtocol
 import TorcRDB
 import TorcUV
 
-/// A key as DUMP gives it.
-struct DumpedKey {
+extension DumpedKey {
     /// Bounds what one value may expand to.
     static let memoryMax: Int = Int(clamping: Process.machineBytes / 2)
-
-    let name: [UInt8]
-    let payload: [UInt8]
-    /// In Unix milliseconds.
-    let expiry: UInt64?
-
-    init(name: [UInt8], payload: [UInt8], expiry: UInt64?) { (self.name, self.payload, self.expiry) = (name, payload, expiry) }
 
     /// - Returns: nil if the key is not there.
     /// - Parameter expiry: as PEXPIRETIME gives it.
     init?(_ name: [UInt8], dump: RedisReply, expiry: Int64?) {
         guard let payload = dump.bytes, let expiry, expiry != -2 else { return nil }
-        (self.name, self.payload, self.expiry) = (name, payload, UInt64(exactly: expiry))
+        self.init(name: name, payload: payload, expiry: UInt64(exactly: expiry))
     }
 
     func decoded(in database: Int) throws(CLIError) -> RDBKey {

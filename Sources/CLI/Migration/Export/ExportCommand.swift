@@ -44,18 +44,12 @@ struct ExportOptions: Equatable {
 ///
 /// Invariant: no key is written twice, since Redis refuses such a file.
 final class ExportCommand {
-    private static let unspooledBytesMax: Int = 256 << 10
-
     private let options: ExportOptions
     private let place: RingPlace
     private let ring: RingServer
-    private let records: Spool
-    private var writer: RDBFileWriter
+    private let spool: RDBSpool
     private var pace: Pace
     private var progress: ProgressLine = ProgressLine()
-    private var keyCount: Int = 0
-    private var unspooledBytes: Int = 0
-    private var lastDatabase: Int = 0
 
     /// - Parameter only: nil means all databases.
     static func run(_ options: ExportOptions, _ place: RingPlace, only: Database?) throws(CLIError) -> TransferReport {
@@ -71,8 +65,8 @@ final class ExportCommand {
     }
 
     private init(_ options: ExportOptions, _ place: RingPlace, on loop: Loop) throws(CLIError) {
-        (self.options, self.place, ring, records) = (options, place, RingServer(place, on: loop), try Spool())
-        (writer, pace) = (RDBFileWriter(for: options.dialect), Pace(bytesPerSecond: options.bytesPerSecond))
+        (self.options, self.place, ring) = (options, place, RingServer(place, on: loop))
+        (spool, pace) = (try RDBSpool(for: options.dialect), Pace(bytesPerSecond: options.bytesPerSecond))
     }
 
     private func write(_ databases: [Int], to file: BackupFile) throws(CLIError) -> TransferReport {
@@ -84,55 +78,38 @@ final class ExportCommand {
         } catch {
             guard error.isDenied else { throw error }
             RingConfiguration.warn("the keys are not read at one moment, so stop the writes for an exact copy: \(error.message)")
-            begin(with: libraries)
+            spool.begin(with: libraries)
             for (database, count) in zip(databases, counts) where count > 0 { try addByScan(database, of: counts.reduce(0, +)) }
         }
-        let size: UInt64 = try assemble(in: file)
+        let size: UInt64 = try spool.write(to: file)
         var text: String =
-            Amount.count(keyCount, "key")
+            Amount.count(spool.keyCount, "key")
             + (libraries.isEmpty ? "" : " and \(Amount.count(libraries.count, "library")) of functions")
         text += " in \(file.name) (\(Amount.bytes(size)))"
-        if writer.hasFieldExpiries {
+        if spool.hasFieldExpiries {
             text +=
                 options.dialect == .redis
                 ? "; hash fields expire, so it needs Redis 7.4 or later (or export -for valkey)"
                 : "; hash fields expire, so it needs Valkey 9 or later"
         }
-        if lastDatabase > 15 { text += "; start Redis with --databases \(lastDatabase + 1)" }
+        if spool.lastDatabase > 15 { text += "; start Redis with --databases \(spool.lastDatabase + 1)" }
         return TransferReport(
-            text: text, entries: UInt64(keyCount), bytes: size, fileBytes: size, isOnOutput: options.path == "-")
-    }
-
-    private func begin(with libraries: [[UInt8]]) {
-        records.skip(records.count)
-        (writer, keyCount, lastDatabase) = (RDBFileWriter(for: options.dialect), 0, 0)
-        for text in libraries { writer.add(library: text) }
-        spoolRecords()
+            text: text, entries: UInt64(spool.keyCount), bytes: size, fileBytes: size, isOnOutput: options.path == "-")
     }
 
     private func addAtCut(_ databases: [Int], after libraries: [[UInt8]]) throws(CLIError) {
-        let (image, wanted): (SlotImage, Set<Int>) = (try SlotImage(), Set(databases))
+        let wanted: Set<Int> = Set(databases)
         var time: Timestamp = BackupCommand.now
-        func addImage() throws(CLIError) {
-            try image.forEachKey(at: time, where: { wanted.contains(Int($0.number)) }) { key, database throws(CLIError) in
-                try add(key, in: Int(database.number))
-            }
-            try records.check()
-        }
         let only: Slot? = databases.count == 1 ? Database(databases[0])?.slot : nil
         let indices: Range<Int> = only.map { $0.index..<$0.index + 1 } ?? 0..<Slot.count
         let reader: CutReader = CutReader(of: place, slots: indices, bytesPerSecond: options.bytesPerSecond) {
-            piece throws(CLIError) in
-            if piece.slot != image.slot { try addImage() }
-            image.apply(piece)
+            [spool] piece throws(CLIError) in
+            try spool.add(piece, at: time) { wanted.contains(Int($0.number)) }
         }
         try reader.read { cutTime in
             time = cutTime
-            image.clear()
-            begin(with: libraries)
+            spool.begin(with: libraries)
         }
-        try addImage()
-        spoolRecords()
     }
 
     private func addByScan(_ database: Int, of total: Int) throws(CLIError) {
@@ -141,44 +118,11 @@ final class ExportCommand {
             for group in try ring.groups(
                 of: page.filter { seen.insert(KeyName(database, $0).fingerprint).inserted }, in: database)
             {
-                let before: Int = records.count
-                for case let key? in try ring.dump(group, in: database) { try add(key, in: database) }
-                spoolRecords()
-                pace.pass(records.count - before)
-                try records.check()
-                progress.show(min(1, Double(keyCount) / Double(total)), bytes: UInt64(records.count))
+                let before: Int = spool.recordBytes
+                for case let key? in try ring.dump(group, in: database) { try spool.add(key, in: database) }
+                pace.pass(max(0, spool.recordBytes - before))
+                progress.show(min(1, Double(spool.keyCount) / Double(total)), bytes: UInt64(spool.recordBytes))
             }
         }
-    }
-
-    private func add(_ key: DumpedKey, in database: Int) throws(CLIError) {
-        do throws(RDBError) {
-            try writer.add(key: key.name, in: database, expiry: key.expiry, payload: key.payload)
-            (keyCount, lastDatabase, unspooledBytes) = (
-                keyCount + 1, max(lastDatabase, database), unspooledBytes + key.name.count + key.payload.count
-            )
-            if unspooledBytes >= Self.unspooledBytesMax { spoolRecords() }
-        } catch {
-            throw .refused("\(KeyName(database, key.name)) cannot be exported: \(error.words)")
-        }
-    }
-
-    private func spoolRecords() {
-        writer.takeRecords().withUnsafeBytes(records.append)
-        unspooledBytes = 0
-    }
-
-    /// - Returns: the size of the file.
-    private func assemble(in file: BackupFile) throws(CLIError) -> UInt64 {
-        var (trailer, piece): (RDBFileWriter.Trailer, [UInt8]) = (RDBFileWriter.Trailer(), writer.header)
-        let size: Int = piece.count + records.count + trailer.bytes.count
-        while !piece.isEmpty {
-            trailer.add(piece)
-            try file.write(piece)
-            piece = try records.take(atMost: 1 << 20)
-        }
-        try file.write(trailer.bytes)
-        try file.finish()
-        return UInt64(size)
     }
 }

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcProtocol
 
 /// A line of a redis.conf, an ACL file or an AOF manifest. No error repeats its text, which may hold a password.
@@ -9,8 +10,8 @@ struct TextLine {
     static func all(in path: SourcePath) throws(CLIError) -> [TextLine] {
         let file: MappedFile = try MappedFile(path: path.text)
         defer { withExtendedLifetime(file) {} }
-        guard !file.bytes.contains(0) else { throw .refused("\(file.name) is binary or in UTF-16: name a text file in UTF-8") }
-        let text: [UInt8] = Array(file.bytes.dropFirst(file.bytes.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0))
+        let text: [UInt8] = TextFile.utf8(of: Array(file.bytes))
+        guard !text.contains(0) else { throw .refused("\(file.name) \(TextFile.zeroByteReason)") }
         let lines: [ArraySlice<UInt8>] = text.split(
             separator: text.contains(0x0A) ? 0x0A : 0x0D, omittingEmptySubsequences: false)
         return lines.enumerated().compactMap { index, line in

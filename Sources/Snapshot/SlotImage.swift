@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCommands
+import TorcConsole
 import TorcEngine
 import TorcModel
 import TorcRDB
@@ -7,12 +8,12 @@ import TorcRedis
 
 /// Collects the pieces of one slot, and turns its keys into DUMP payloads. A slot may hold a whole database, so the entries of a large
 /// one go to a temporary file, and only their places stay in memory.
-final class SlotImage {
+package final class SlotImage {
     private typealias Places = [SIMD2<Int>: Range<Int>]
 
     private static let bufferBytesMax: Int = 4 << 20
 
-    private(set) var slot: Slot?
+    package private(set) var slot: Slot?
     private let spool: Spool
     /// The entries that follow those in the spool.
     private var buffer: ByteWriter = ByteWriter()
@@ -22,16 +23,16 @@ final class SlotImage {
     private var failure: CLIError?
     private lazy var context: Context = makeContext()
 
-    init() throws(CLIError) { spool = try Spool() }
+    package init(in folder: String? = nil) throws(CLIError) { spool = try Spool(in: folder) }
 
-    func clear() {
+    package func clear() {
         (slot, keys, pages) = (nil, [:], [:])
         buffer = ByteWriter()
         spool.skip(spool.count)
     }
 
     /// - Precondition: the piece is a first page, or one of the same slot.
-    func apply(_ piece: SlotPiece) {
+    package func apply(_ piece: SlotPiece) {
         if piece.kind.isFirst { clear() }
         slot = piece.slot
         for name in piece.removed { setPlace(nil, of: name, in: piece.slot) }
@@ -57,7 +58,7 @@ final class SlotImage {
     private static func fingerprint(of name: [UInt8]) -> SIMD2<Int> { KeyName(0, name).fingerprint }
 
     /// Leaves out the keys that have expired by `time`.
-    func forEachKey(
+    package func forEachKey(
         at time: Timestamp, where isWanted: (Database) -> Bool, _ body: (DumpedKey, Database) throws(CLIError) -> Void
     )
         throws(CLIError)

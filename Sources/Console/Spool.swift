@@ -1,22 +1,21 @@
 import Glibc
-import TorcBackupFiles
 
 /// A queue of bytes in a temporary file.
-final class Spool {
+package final class Spool {
     private static let bytesPerCheck: Int = 8 << 20
 
-    let file: BackupFile
+    package let file: BackupFile
     /// Offsets in the file. Both return to 0 when all has been taken.
-    private(set) var end: Int = 0
+    package private(set) var end: Int = 0
     private var start: Int = 0
-    private(set) var failure: CLIError?
+    package private(set) var failure: CLIError?
 
-    init() throws(CLIError) { file = try BackupFile.temporary() }
+    package init(in folder: String? = nil) throws(CLIError) { file = try BackupFile.temporary(in: folder) }
 
-    var count: Int { end - start }
+    package var count: Int { end - start }
 
     /// A failure is thrown by the next call that reads.
-    func append(_ bytes: UnsafeRawBufferPointer) {
+    package func append(_ bytes: UnsafeRawBufferPointer) {
         if (end + bytes.count) / Self.bytesPerCheck > end / Self.bytesPerCheck { failure = failure ?? file.lackOfSpace }
         var rest: UnsafeRawBufferPointer = bytes
         while !rest.isEmpty, failure == nil {
@@ -27,24 +26,24 @@ final class Spool {
         }
     }
 
-    func check() throws(CLIError) { if let failure { throw failure } }
+    package func check() throws(CLIError) { if let failure { throw failure } }
 
-    func last(_ count: Int) throws(CLIError) -> [UInt8] { try read(max(start, end - count)..<end) }
+    package func last(_ count: Int) throws(CLIError) -> [UInt8] { try read(max(start, end - count)..<end) }
 
-    func take(atMost count: Int) throws(CLIError) -> [UInt8] {
+    package func take(atMost count: Int) throws(CLIError) -> [UInt8] {
         let bytes: [UInt8] = try read(start..<min(end, start + count))
         skip(bytes.count)
         return bytes
     }
 
-    func removeLast(_ count: Int) { end -= count }
+    package func removeLast(_ count: Int) { end -= count }
 
-    func skip(_ count: Int) {
+    package func skip(_ count: Int) {
         start += count
         if count > 0, start == end, ftruncate(file.descriptor, 0) == 0 { (start, end) = (0, 0) }
     }
 
-    func read(_ range: Range<Int>) throws(CLIError) -> [UInt8] {
+    package func read(_ range: Range<Int>) throws(CLIError) -> [UInt8] {
         try check()
         guard lseek(file.descriptor, range.lowerBound, SEEK_SET) >= 0 else {
             throw BackupFile.failure("cannot read \(file.name)")

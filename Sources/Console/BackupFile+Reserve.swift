@@ -1,5 +1,4 @@
 import Glibc
-import TorcConsole
 
 extension BackupFile {
     /// The source or a node may share the disk, and both refuse writes when it is full.
@@ -11,7 +10,7 @@ extension BackupFile {
         guard fstatvfs(descriptor, &disk) == 0, disk.f_blocks > 0, disk.f_bavail &* disk.f_frsize < Self.reserveBytes else {
             return nil
         }
-        return .refused("\(name) would fill its disk: set TMPDIR to a folder with more space")
+        return .refused("\(name) would fill its disk: \(remedyForSpace)")
     }
 
     package func writeKeepingReserve(_ bytes: [UInt8]) throws(CLIError) {

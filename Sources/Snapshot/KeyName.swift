@@ -1,23 +1,23 @@
 import TorcBase
 
 /// A key and its database.
-struct KeyName: Hashable, CustomStringConvertible {
+package struct KeyName: Hashable, CustomStringConvertible {
     private static let shownBytesMax: Int = 100
 
-    let database: Int
-    let bytes: [UInt8]
+    package let database: Int
+    package let bytes: [UInt8]
 
-    init(_ database: Int, _ bytes: [UInt8]) { (self.database, self.bytes) = (database, bytes) }
+    package init(_ database: Int, _ bytes: [UInt8]) { (self.database, self.bytes) = (database, bytes) }
 
-    var description: String { "key \(Self.shown(bytes)) of database \(database)" }
+    package var description: String { "key \(Self.shown(bytes)) of database \(database)" }
 
     /// In quotes, on one line, and cut short.
-    static func shown(_ bytes: [UInt8]) -> String {
-        "\"\(VisibleText.line(Command.text(Array(bytes.prefix(shownBytesMax)))))\(bytes.count > shownBytesMax ? "…" : "")\""
+    package static func shown(_ bytes: [UInt8]) -> String {
+        "\"\(VisibleText.line(String(decoding: bytes.prefix(shownBytesMax), as: UTF8.self)))\(bytes.count > shownBytesMax ? "…" : "")\""
     }
 
     /// 128 bits that stand for it within one process, so that a set of all keys stays small.
-    var fingerprint: SIMD2<Int> {
+    package var fingerprint: SIMD2<Int> {
         func hash(_ salt: UInt8) -> Int {
             var hasher: Hasher = Hasher()
             hasher.combine(salt)

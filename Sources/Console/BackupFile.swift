@@ -1,13 +1,13 @@
 import Glibc
 import TorcBase
-import TorcConsole
 import TorcCrypto
 
 /// The bytes of a backup, in a file or a pipe.
-package final class BackupFile: ByteSource, ByteSink {
+package final class BackupFile {
     /// What people call it.
     package let name: String
     package let descriptor: Int32
+    private(set) var remedyForSpace: String = "set TMPDIR to a folder with more space"
 
     private init(_ name: String, _ descriptor: Int32) {
         self.name = name
@@ -84,17 +84,21 @@ package final class BackupFile: ByteSource, ByteSink {
         return fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? UInt64(status.st_size) : nil
     }
 
-    /// An empty file without a name, in `TMPDIR` or else on a disk: `/tmp` is often in memory.
-    package static func temporary(named name: String? = nil) throws(CLIError) -> BackupFile {
-        let chosen: String = getenv("TMPDIR").map { String(cString: $0) } ?? ""
+    /// An empty file without a name, in `place`, `TMPDIR` or else on a disk: `/tmp` is often in memory.
+    package static func temporary(named name: String? = nil, in place: String? = nil) throws(CLIError) -> BackupFile {
+        let chosen: String = place ?? getenv("TMPDIR").map { String(cString: $0) } ?? ""
         let disks: [String] = ["/var/tmp", "."]
         let writable: String? = disks.first { (path: String) in access(path, W_OK) == 0 }
         let folder: String = chosen.isEmpty ? writable ?? "/tmp" : chosen
         var template: [CChar] = Array("\(folder)/torc-XXXXXX".utf8CString)
         let descriptor: Int32 = mkstemp(&template)
-        guard descriptor >= 0 else { throw failure("set TMPDIR to a writable folder on a disk; cannot write to \(folder)") }
+        guard descriptor >= 0 else {
+            throw failure((place == nil ? "set TMPDIR to a writable folder on a disk; " : "") + "cannot write to \(folder)")
+        }
         unlink(template)
-        return BackupFile(name ?? "a temporary file in \(folder) (TMPDIR)", descriptor)
+        let file: BackupFile = BackupFile(name ?? "a temporary file in \(folder)" + (place == nil ? " (TMPDIR)" : ""), descriptor)
+        if place != nil { file.remedyForSpace = "free some space" }
+        return file
     }
 
     /// Whether both paths lead to one file.

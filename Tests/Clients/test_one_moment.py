@@ -1,0 +1,76 @@
+"""Commands on a whole database act at one moment, on four nodes with default flags."""
+import itertools
+import os
+import subprocess
+import tempfile
+import unittest
+
+import redis
+
+import settings
+from processes import Redis, Ring
+from test_order import repeating
+
+ACCOUNTS = [f'account:{number}' for number in range(50)]
+
+
+class OneMoment(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.ring = Ring(settings.binaries, 4)
+        cls.addClassCleanup(cls.ring.close)
+        cls.ring.order('STATUS', '-wait', 'settled', '-nodes', '4')
+
+    def client(self, index=0):
+        return self.enterContext(redis.Redis(*self.ring.nodes[index].address))
+
+    def setUp(self): self.client().flushall()
+
+    def test_a_flush_leaves_no_half_of_an_mset_and_keys_lists_none(self):
+        writer, client, numbers = self.client(1), self.client(), itertools.count()
+
+        def write():
+            with writer.pipeline(transaction=False) as pipeline:
+                for number in itertools.islice(numbers, 20): pipeline.mset({f'value:{number}': 1, f'stamp:{number}': 1})
+                pipeline.execute()
+        with repeating(write) as await_rounds:
+            for flush in [client.flushdb, client.flushall] * 5:
+                await_rounds(5)
+                flush()
+                keys = [key.partition(b':') for key in client.keys()]
+                self.assertEqual(*({key[2] for key in keys if key[0] == kind} for kind in (b'value', b'stamp')))
+
+    def test_a_snapshot_has_all_the_money(self):
+        mover, pairs = self.client(1), itertools.cycle(itertools.permutations(ACCOUNTS, 2))
+        mover.mset(dict.fromkeys(ACCOUNTS, 100))
+
+        def move():
+            source, target = next(pairs)
+            mover.pipeline().decr(source).incr(target).execute()
+        with tempfile.TemporaryDirectory() as folder, repeating(move) as await_rounds:
+            for _ in range(3):
+                await_rounds(20)
+                subprocess.run(['redis-cli', '-p', str(self.ring.nodes[0].port), '--rdb', os.path.join(folder, 'dump.rdb')],
+                               capture_output=True, timeout=60, check=True)
+                server = Redis('--dir', folder)
+                self.addCleanup(server.end)
+                self.assertEqual(sum(int(value) for _, value in server.ask('MGET', *ACCOUNTS)[1]), 100 * len(ACCOUNTS))
+
+    def test_a_cluster_client_counts_each_key_once(self):
+        self.client().mset(dict.fromkeys(ACCOUNTS, 1))
+        with redis.RedisCluster(*self.ring.nodes[2].address) as cluster:
+            self.assertEqual(cluster.dbsize(target_nodes=redis.RedisCluster.PRIMARIES), len(ACCOUNTS))
+            self.assertEqual(len(cluster.keys(target_nodes=redis.RedisCluster.PRIMARIES)), len(ACCOUNTS))
+
+    def test_watch_notices_a_key_that_came_and_went_before_many_deletions(self):
+        other, pages = self.client(1), [f'page:{number}' for number in range(100_000)]
+        other.mset(dict.fromkeys(pages, 1))
+        watchers = [self.enterContext(self.client().pipeline()) for _ in range(20)]
+        for number, watcher in enumerate(watchers):
+            watcher.watch(f'ticket:{number}')
+            other.set(f'ticket:{number}', 1)
+            other.delete(f'ticket:{number}')
+        other.delete(*pages)
+        for watcher in watchers:
+            watcher.multi()
+            self.assertRaises(redis.WatchError, watcher.incr('granted').execute)
