@@ -68,6 +68,13 @@ final class ConnectionOrderTests: XCTestCase {
             order.follow(isStrict: true, isOneLog: !wasOneLog)
             XCTAssertFalse(order.admits(request(true, 1), behind: 0..<1))
         }
+        #if DEFECTS
+            var mutant = order(isStrict: true, isOneLog: true)
+            mutant.defect = .passRequestsOfFormerShape
+            mutant.note(request(true, 1), behind: 0..<0)
+            mutant.follow(isStrict: true, isOneLog: false)
+            XCTAssertTrue(mutant.admits(request(true, 1), behind: 0..<1))
+        #endif
     }
 
     func test_openBundle_holdsItsOwnCommands() {

@@ -312,6 +312,28 @@ final class ShapeTests: XCTestCase {
         #endif
     }
 
+    /// Where a transaction would go in the turn in which a node learns of the split, before its connections do.
+    private func goesToAnchorBeforeTheSplitIsAnnounced(_ defect: Defect?) -> Set<Bool> {
+        ring = Self.makeRing(defect)
+        var routes: Set<Bool> = []
+        let operation = transaction("mset {db1}a 1 {db2}b 1")
+        for host in running {
+            host.onSend = { [unowned host] _ in
+                guard let node = host.node, node.coordinator.isOneShard, !node.service.isOneShard else { return }
+                routes.insert(node.coordinator.goesToAnchor(operation, isNamed: false))
+            }
+        }
+        grow()
+        return routes
+    }
+
+    func test_transaction_staysInItsConnectionsLine_untilTheSplitIsAnnounced() {
+        XCTAssertEqual(goesToAnchorBeforeTheSplitIsAnnounced(nil), [true])
+        #if DEFECTS
+            XCTAssertEqual(goesToAnchorBeforeTheSplitIsAnnounced(.spanBeforeAnnouncedSplit), [false])
+        #endif
+    }
+
     /// Shards forget ids after 10 s, and would then refuse a retry from the end of a long pipeline.
     func test_request_thatWaitsItsTurnAfterASplit_doesNotCountAsARetry() throws {
         var answers: [() -> Outcome?] = []

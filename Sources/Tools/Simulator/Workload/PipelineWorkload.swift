@@ -108,7 +108,9 @@ final class PipelineWorkload: SideWorkload {
         order.onBundleSent()
         clients.send(inTurnOf: node) { [mayShare = order.isBundlingWell] node, token in
             node.process?.coordinator.submit(bundle, mayShare: mayShare, token: token | Self.lane)
-        } hear: { [unowned self] outcome in
+        } hear: { [unowned self, first = commands[0].step.number] outcome in
+            // Only a defect lets a pipeline end before its bundle.
+            guard commands.first?.step.number == first else { return }
             order.onBundleEnded(unitCount: units.count, isDeclined: outcome == .refused(.otherSlot))
             if outcome != .refused(.otherSlot) { note(outcome, of: units) }
             goOn()
