@@ -102,16 +102,12 @@ class PartialOutage(Outage):
             self.assertRegex(pipeline(self.node.address, [line])[0], b'^-TRYAGAIN unavailable: ')
             self.assertEqual(self.value(f'{self.live}whole'), b'0')
 
-    def test_a_write_of_100_000_keys_changes_none_if_one_is_down(self):
-        keys = [self.dead, *(f'{self.live}many{number}' for number in range(99_999))]
-        self.assertRegex(pipeline(self.node.address, ['MSET ' + ' '.join(f'{key} 1' for key in keys)])[0], b'^-TRYAGAIN unavailable: ')
-        self.assertEqual(self.node.ask('EXISTS', *keys[1::1000]), (':', b'0'))
-
-    def test_partly_done_writes_say_so(self):
-        keys = [self.dead, *(f'{self.live}part{number}' for number in range(100_000))]
-        for line, value in (('MSET ' + ' '.join(f'{key} 1' for key in keys), b'1'), ('DEL ' + ' '.join(keys), None)):
-            self.assertRegex(pipeline(self.node.address, [line])[0], b'^-UNAVAILABLE .*partly done; outcome unknown\r\n$')
-            self.assertEqual(self.value(keys[1]), value)
+    def test_a_write_of_very_many_keys_changes_none_if_one_is_down(self):
+        keys = [self.dead, *(f'{self.live}many{number}' for number in range(100_000))]
+        self.node.ask('SET', keys[1], 'old')
+        for line in 'MSET ' + ' '.join(f'{key} 1' for key in keys), 'DEL ' + ' '.join(keys):
+            self.assertRegex(pipeline(self.node.address, [line])[0], b'^-TRYAGAIN unavailable: ')
+            self.assertEqual((self.value(keys[1]), self.node.ask('EXISTS', *keys[2::1000])), (b'old', (':', b'0')))
 
     def test_redis_py_5_does_not_repeat_a_cluster_pipeline(self):
         program = f'import sys; sys.path.insert(0, {os.path.join(sys.prefix, "arq")!r})\n{CLUSTER_PIPELINE}'
