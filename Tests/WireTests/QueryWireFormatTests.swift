@@ -82,7 +82,7 @@ final class QueryWireFormatTests: XCTestCase {
                     .page(after: one([nil, bytes()]), known: one([nil, version()]), takesLarge: one([true, false]))))
             let cut = Cut(number: version().rawValue, slotsDone: one([0, 7, Slot.count]))
             for query in [
-                .page(after: bytes(), cut: cut),  .closeCut(cut.number), SlotQuery.openCut,
+                .page(after: bytes(), cut: cut), .closeCut(cut.number), SlotQuery.openCut,
             ] {
                 try check(TorcModel.Operation.query(query))
             }

@@ -95,6 +95,7 @@ final class CutReader {
 
     private func ask(_ slot: Slot, after: [UInt8]? = nil, known: Version?) throws(CLIError) -> SlotPiece? {
         let known: [Version] = known.map { [$0] } ?? []
-        return try source.answer(to: HTTPSlotsRequest(slots: slot.index...slot.index, after: after, known: known, cut: cut))?.first
+        return try source.answer(to: HTTPSlotsRequest(slots: slot.index...slot.index, after: after, known: known, cut: cut))?
+            .first
     }
 }

@@ -54,7 +54,7 @@ final class HTTPNodeRequestTests: XCTestCase {
         let version = Version(epoch: 1, sequence: 2)
         for request in [
             HTTPSlotsRequest(slots: 9...9), HTTPSlotsRequest(slots: 9...9, after: Array(0...255)),
-             HTTPSlotsRequest(slots: 9...9, after: [1], known: [version]),
+            HTTPSlotsRequest(slots: 9...9, after: [1], known: [version]),
             HTTPSlotsRequest(slots: 9...11, known: [version, .zero, version]),
         ] { XCTAssertEqual(try ask("GET \(request.target)"), .slots(request)) }
     }
@@ -69,7 +69,7 @@ final class HTTPNodeRequestTests: XCTestCase {
             "GET /cluster/plan?join=n1&leave=n2", "GET /cluster/plan?leave=n1&weight=2", "GET /cluster/plan?zone=a",
             "GET /cluster/slots/", "GET /cluster/slots/7-6", "GET /cluster/slots/16384", "GET /cluster/slots/1-2-3",
             "GET /cluster/slots/1-2?after=a", "GET /cluster/slots/1?since=1.1",
-            "GET /cluster/slots/1-2?known=1.1", "GET /cluster/slots/1?known=x", 
+            "GET /cluster/slots/1-2?known=1.1", "GET /cluster/slots/1?known=x",
             "GET /cluster/entries", "POST /cluster/entries",
             "POST /cluster/slots/1",
             "GET /cluster/replicas?copies=5", "POST /cluster/replicas", "POST /cluster/replicas?copies=8",

@@ -93,7 +93,6 @@ final class SlotPieceTests: XCTestCase {
 
     func test_pagesAtACut_ofALoneNode_areTheSlotOfOneMoment() throws { try checkCopy(of: 1) }
 
-
     /// The slot as it is now, and its version.
     private func copyAll(known: Version? = nil, meanwhile: () -> Void = {}) throws -> (
         copy: [[UInt8]: Entry], marks: Set<UInt64>, version: Version, kinds: [SlotPiece.Kind]
@@ -195,7 +194,6 @@ final class SlotPieceTests: XCTestCase {
             (version(3, 8), false), (version(4, 1), false), (version(2, 1), false), (version(6, 1), false),
         ] { XCTAssertEqual(replica.descends(from: from), isThere, "\(from)") }
     }
-
 
     func test_page_withALargeValue_isForWhoAsksForItAlone() throws {
         begin(3)
