@@ -58,6 +58,8 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     package var onSettings: () -> Void = {}
     /// Hears that `users` or `knowsUsers` have changed. `isLate`: the ring may have gone by these users for a while.
     package var onUsers: (_ isLate: Bool) -> Void = { _ in }
+    /// A gap between two turns after which clients may have gone on at other nodes. An idle node ticks more often.
+    package let pauseMin: Duration
     /// Called before the inputs of the first turn after `pauseMin` without one.
     package var onPause: () -> Void = {}
     var links = OpenLinks()
@@ -151,6 +153,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         incarnation: UInt64, seed: UInt64, origin: UInt64, now: Instant
     ) {
         self.settings = settings
+        pauseMin = max(settings.replication.failoverAfter * 3 / 4, .milliseconds(500))
         self.store = store
         self.host = host
         ringID = ring
@@ -221,9 +224,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         coordinator.onTime(slept: slept)
         if slept >= pauseMin, isInRing, !replicator.hasNoPeers { onPause() }
     }
-
-    /// A gap between two turns after which clients may have gone on at other nodes. An idle node ticks more often.
-    package var pauseMin: Duration { max(settings.replication.failoverAfter * 3 / 4, .milliseconds(500)) }
 
     /// What timestamps and expiries go by.
     package var ringTime: Timestamp { replicator.has(.goByTheOwnClock) ? ownClock.wall : ownClock.ringTime(now: now) }
