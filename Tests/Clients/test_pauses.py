@@ -33,13 +33,16 @@ class Pauses(unittest.TestCase):
             self.ring.await_led()
 
     def test_a_password_that_was_revoked_meanwhile_does_not_work(self):
-        frozen, other, _ = self.ring.nodes
+        other = self.ring.leader('k')
+        frozen = next(node for node in self.ring.nodes if node is not other)
         self.assertEqual(other.ask('ACL', 'SETUSER', 'worker', 'on', '>first', '~*', '+@all')[0], '+')
         with socket.create_connection(frozen.address, 30) as client, client.makefile('rb') as replies:
             client.sendall(b'AUTH worker first\r\nRESET\r\n')
             self.assertEqual([replies.readline(), replies.readline()], [b'+OK\r\n', b'+RESET\r\n'])
             with stopped(frozen):
                 client.sendall(b'PING\r\n')
+                # The change then queues behind these on the link.
+                for number in range(20): other.ask('SET', f'filler:{number}', bytes(1 << 20))
                 self.await_silence(frozen, other)
                 until(lambda: other.ask('ACL', 'SETUSER', 'worker', 'resetpass', '>second')[0] == '+', 30, 'the change')
                 client.sendall(b'AUTH worker first\r\n')

@@ -105,8 +105,13 @@ final class CrashTests: IntegrationTestCase {
         XCTAssertFalse(answer.isSuccess)
         XCTAssertTrue(answer.error?.contains("no majority of slot") == true, answer.error ?? "")
         XCTAssertEqual(try client.get("key", consistency: "one"), "value")
+        try poll(until: "it is cut off") {
+            try client.ask(LineClient.setRequest("key", "lost")).error?.contains("cut off") == true
+        }
+        let later = try ring.client(0)
         try ring.restart(1)
-        try poll(until: "a majority is back") { try client.ask(LineClient.setRequest("key", "kept")).isSuccess }
-        XCTAssertEqual(try client.get("key"), "kept")
+        try poll(until: "a majority is back") { try later.ask(LineClient.setRequest("key", "kept")).isSuccess }
+        XCTAssertEqual(try later.get("key"), "kept")
+        XCTAssertThrowsError(try client.get("key"), "a connection from before the cut may bring abandoned writes")
     }
 }
