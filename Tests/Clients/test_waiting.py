@@ -277,11 +277,16 @@ class Failovers(unittest.TestCase):
         for survivor in [self.others[0], self.leader][:settings.amount(1, 2)]:
             waiter = self.scene.client(survivor.address)
             waiter.send('BLPOP a 0')
-            until(lambda: b'blocked_clients:1' in survivor.ask('INFO', 'clients')[1], 20, 'it waits')
+
+            def waits(node=survivor): return b'clients_blocked_here:1' in node.ask('INFO', 'clients')[1]
+
+            until(waits, 20, 'it waits')
+            # The leader may have the waiter try once more when it registers. That word arrives before this reply.
+            self.assertEqual(survivor.ask('LLEN', 'a'), (':', b'0'))
+            until(waits, 20, 'it waits again')
             first, second = (node for node in self.ring.nodes if node is not survivor)
             with self.paused(first), self.paused(second):
-                # It times out, or hears of the failure if its node was just asking the leader.
-                self.assertRegex(waiter.reply(), rb'^(\*-1\r\n|-TRYAGAIN|-UNAVAILABLE)')
+                self.assertEqual(waiter.reply(), b'*-1\r\n')
                 self.assertEqual(waiter.reply(), CLOSED)
             self.ring.await_settled()
 
