@@ -25,7 +25,7 @@ final class BriefAnswerTests: XCTestCase {
             [.written()] + numbers.map { .written(number: $0) } + values.map { .written(.value($0)) }
             + presents.map { .written(.old($0)) } + presents.map { .conflict($0) } + OperationFault.allCases.map { .refused($0) }
         return replies.map { .written(.reply($0)) } + single + single.enumerated().map { .aborted(at: UInt32($0), $1) }
-            + [.batch([]), .batch([.written()]), .batch(single), .batch([.batch(single), .aborted(at: 1, .written())])]
+            + [.batch([]), .batch([.written()]), .batch(single)]
     }()
 
     private func bytes(_ word: some WireFormat) -> [UInt8] {

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcTestSupport
 import XCTest
 
 @testable import TorcModel
@@ -44,7 +45,7 @@ final class ParametersTests: XCTestCase {
         for parameter in wanted.assigned { history.add(.parameter(parameter), "", at: Timestamp(milliseconds: 1)) }
         let settings = try XCTUnwrap(RingHistory(history.bytes).state.settings)
         XCTAssertEqual(settings.parameters, wanted)
-        XCTAssertEqual(try RingSettings(settings.bytes), settings)
+        XCTAssertEqual(try settings.reread(), settings)
     }
 
     func test_command_ofSeveral_isReadAsItWasWritten() throws {

@@ -1,3 +1,4 @@
+import TorcTestSupport
 import XCTest
 
 @testable import TorcBase
@@ -10,36 +11,45 @@ final class RingSettingsTests: XCTestCase {
         var (settings, bytes): (RingSettings, [UInt8]) = (
             RingSettings(number: 7, replicas: 5), [7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0]
         )
-        XCTAssertEqual(try RingSettings(bytes), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes), settings)
         settings.parameters.set(keyspace)
         bytes += [0, 8]
-        XCTAssertEqual(try RingSettings(bytes), settings)
-        XCTAssertEqual(try RingSettings(bytes + [3, 0]), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes + [3, 0]), settings)
         settings.parameters.set(Parameter(.init(.readLeases), 1))
-        XCTAssertEqual(try RingSettings(bytes + [3, 1]), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes + [3, 1]), settings)
         settings.layout = .single
-        XCTAssertEqual(try RingSettings(bytes + [4, 1, 1]), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes + [4, 1, 1]), settings)
         settings.layout = .auto
-        XCTAssertEqual(try RingSettings(bytes + [6, 1, 3, 0, 0, 0, 0]), settings)
-        XCTAssertEqual(try RingSettings(settings.bytes), settings)
+        XCTAssertEqual(try RingSettings(migrating: bytes + [6, 1, 3, 0, 0, 0, 0]), settings)
+        XCTAssertEqual(try settings.reread(), settings)
     }
 
-    func test_history_withARecordedFeatureLevel_keepsItsNumbersAndSettings() throws {
+    func test_history_ofAnEarlierFormat_keepsItsNumbersAndSettings() throws {
+        var rules = LeaderRules()
+        rules.zone = "west"
         var writer = ByteWriter()
         writer.write(UInt8(1))
         writer.write([RingRecord]())
-        writer.write(RingSettings?.none)
-        writer.write(UInt32(2))
-        for (number, kind, value): (UInt64, UInt8, UInt8) in [(1, 2, 3), (2, 7, 5)] {
-            writer.write(number)
+        writer.write(true)
+        writer.write([7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0] as [UInt8])
+        var zone = ByteWriter()
+        zone.write(rules)
+        let changes: [[UInt8]] = [[4, 0, 8], [5, 1], [9] + zone.bytes, [7, 5], [2, 3]]
+        writer.write(UInt32(changes.count))
+        for (index, change) in changes.enumerated() {
+            writer.write(UInt64(8 + index))
             writer.write(Timestamp(milliseconds: 1))
-            writer.write(kind)
-            writer.write(value)
-            writer.write("words")
+            writer.writeRaw(change)
+            writer.write("change \(index)")
         }
         let history = try RingHistory(writer.bytes)
-        XCTAssertEqual(history.items.map(\.change), [.replicas(3), .obsolete])
-        XCTAssertEqual(history.state.settings, RingSettings(number: 2, replicas: 3))
+        XCTAssertEqual(history.items.map(\.words), changes.indices.map { "change \($0)" })
+        var expected = RingSettings(number: 12, replicas: 3)
+        (expected.parameters, expected.leaderRules) = (Parameters([keyspace, Parameter(.init(.readLeases), 1)]), rules)
+        XCTAssertEqual(history.state.settings, expected)
+        XCTAssertEqual(history.state(after: 11)?.settings?.replicas, 5)
+        XCTAssertFalse(RingHistory.needsMigration(history.bytes))
         XCTAssertEqual(try RingHistory(history.bytes), history)
     }
 
@@ -49,7 +59,7 @@ final class RingSettingsTests: XCTestCase {
         for change: RingHistory.Change in [.replicas(3), .leaderRules(rules), .replicas(5)] {
             history.add(change, "", at: Timestamp(milliseconds: 1))
         }
-        let settings = try RingSettings(try XCTUnwrap(RingHistory(history.bytes).state.settings).bytes)
+        let settings = try XCTUnwrap(RingHistory(history.bytes).state.settings).reread()
         XCTAssertEqual(settings.leaderRules, rules)
     }
 
@@ -65,9 +75,11 @@ final class RingSettingsTests: XCTestCase {
     }
 
     func test_whatIsNoSettings_isRefused() {
-        for bytes in [[], [1], RingSettings(number: 0, replicas: 3).bytes, RingSettings(number: 1, replicas: 9).bytes] {
-            XCTAssertThrowsError(try RingSettings(bytes), "\(bytes)")
+        for bytes: [UInt8] in [[], [1], [7, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0]] {
+            XCTAssertThrowsError(try RingSettings(migrating: bytes), "\(bytes)")
         }
+        XCTAssertThrowsError(try RingSettings(number: 0, replicas: 3).reread())
+        XCTAssertThrowsError(try RingSettings(number: 1, replicas: 9).reread())
     }
 
     func test_name_isThatOfReleasedFolders_andReserved() {

@@ -1,5 +1,6 @@
 import TorcFlags
 import TorcModel
+import TorcTestSupport
 import XCTest
 
 @testable import TorcServer
@@ -23,7 +24,7 @@ final class SettingsTableTests: XCTestCase {
             XCTAssertEqual(try Parameter(assignment: parameter.assignment), parameter)
             let settings = try XCTUnwrap(history([parameter]).state.settings)
             XCTAssertEqual(settings.parameters.assigned, [parameter])
-            XCTAssertEqual(try RingSettings(settings.bytes), settings)
+            XCTAssertEqual(try settings.reread(), settings)
         }
     }
 
@@ -33,7 +34,7 @@ final class SettingsTableTests: XCTestCase {
             let history = try history([parameter, Parameter(parameter.key, parameter.key.name.spec.defaultValue)])
             XCTAssertTrue(history.assigns(parameter.key), parameter.assignment)
             let settings = try XCTUnwrap(history.state.settings)
-            XCTAssertEqual(try RingSettings(settings.bytes), settings)
+            XCTAssertEqual(try settings.reread(), settings)
         }
     }
 

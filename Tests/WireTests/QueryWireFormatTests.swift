@@ -98,12 +98,12 @@ final class QueryWireFormatTests: XCTestCase {
             try check(Outcome.answer(.count(random.next())))
             try check(Outcome.answer(.entriesAt(list(4) { one([nil, entry()]) }, version())))
             try check(Outcome.answer(.piece(one([nil, piece()]))))
-            try check(Outcome.batch(version: version(), timestamp: time(), list(4) { batchAnswer() }))
+            try check(Outcome.batch(version: version(), timestamp: time(), list(4) { single() }))
             try check(Outcome.aborted(at: 3, single()))
             try check(
                 RememberedRequest(
                     request: RequestID(origin: random.next(), number: random.next()), version: version(), timestamp: time(),
-                    answer: BriefAnswer(.batch(list(4) { batchAnswer() }))))
+                    answer: BriefAnswer(batchAnswer())))
         }
     }
 

@@ -74,7 +74,7 @@ final class WireFormatTests: XCTestCase {
     private static let answers: [WriteAnswer] =
         [
             .batch([.written(), .conflict(.nothing), .refused(.overflow)]),
-            .batch([.batch([.written(), .conflict(.nothing)]), .aborted(at: 1, .refused(.overflow)), .batch([])]),
+            .batch([]),
             .aborted(at: 7, .conflict(.nothing)), .written(), .written(.value(nil)), .written(.value([1, 2])),
             .written(.old(.nothing)),
             .written(.old(.replaced(Version(epoch: 2, sequence: 3)))), .written(number: .min), .written(number: 7),
@@ -91,6 +91,15 @@ final class WireFormatTests: XCTestCase {
                     request: RequestID(origin: 1, number: 2), version: version,
                     timestamp: Timestamp(milliseconds: 4), answer: BriefAnswer(answer)))
         }
+    }
+
+    func test_answer_toATransactionOfTheFirstRelease_isReadAsOneBatch() throws {
+        var writer = ByteWriter()
+        writer.write(
+            WriteAnswer.batch([.batch([.written(), .conflict(.nothing)]), .aborted(at: 1, .refused(.overflow)), .batch([])]))
+        var reader = ByteReader(writer.bytes)
+        XCTAssertEqual(try WriteAnswer(from: &reader), .batch([.written(), .conflict(.nothing), .refused(.overflow)]))
+        XCTAssertTrue(reader.isAtEnd)
     }
 
     func test_batches_withinBatches_areRefused() throws {

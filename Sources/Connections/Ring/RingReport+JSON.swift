@@ -56,7 +56,7 @@ extension RingHistory.Item {
         case .node(let record): node = record
         case .replicas(let count): replicas = count
         case .pin(let place): pin = place
-        case .parameter, .obsolete, .automaticSharding, .leaderRules: break
+        case .parameter, .automaticSharding, .leaderRules: break
         }
         object.addObject("node", node) { $0.write(to: &$1) }
         object.add("replicas", replicas)

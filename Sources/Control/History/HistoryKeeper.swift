@@ -41,7 +41,7 @@ package final class HistoryKeeper {
         if let recorded = state.settings, settings.adopt(recorded) { settings.broadcast() }
         let changes = changes(since: state)
         // This node has later settings if REPAIR or a restore has set the history back.
-        if !changes.isEmpty || state.settings != settings.current { write(changes) }
+        if !changes.isEmpty || state.settings != settings.current || RingHistory.needsMigration(found.value) { write(changes) }
     }
 
     private func begin(isReady: Bool) {
@@ -80,15 +80,18 @@ package final class HistoryKeeper {
         case unknown(String)
     }
 
-    private func read(_ completion: @escaping (Result<(RingHistory, Expectation), RefusedChange>) -> Void) {
+    /// Its result has the stored history as both `known` and `next`.
+    private func read(_ completion: @escaping (Result<HistoryUpdate, RefusedChange>) -> Void) {
         records.submit(.get, on: RingHistory.name) { outcome in
             switch outcome {
             case .found(let entry):
                 guard let history = try? RingHistory(entry.value) else {
                     return completion(.failure(RefusedChange(reason: "it is of a later release: upgrade this node")))
                 }
-                completion(.success((history, .version(entry.version))))
-            case .notFound: completion(.success((RingHistory(), .absent)))
+                var update: HistoryUpdate = HistoryUpdate(known: history, condition: .version(entry.version), next: history)
+                update.needsMigration = RingHistory.needsMigration(entry.value)
+                completion(.success(update))
+            case .notFound: completion(.success(HistoryUpdate(known: RingHistory(), condition: .absent, next: RingHistory())))
             default: completion(.failure(RefusedChange(reason: outcome.reason)))
             }
         }
@@ -101,6 +104,8 @@ package final class HistoryKeeper {
         let known: RingHistory
         let condition: Expectation
         var next: RingHistory
+        /// True if it has to be written even without a change.
+        var needsMigration: Bool = false
     }
 
     /// Applies `change` to the stored history without writing it.
@@ -108,8 +113,7 @@ package final class HistoryKeeper {
         read { [unowned self] in
             switch $0 {
             case .failure(let error): completion(.failure(.ofSettings(error.reason)))
-            case .success((let known, let condition)):
-                var pending = HistoryUpdate(known: known, condition: condition, next: known)
+            case .success(var pending):
                 if let current = settings.current { pending.next.takeOver(current, at: local.ringTime) }
                 do throws(RefusedChange) { try change(&pending.next) } catch { return completion(.failure(error)) }
                 completion(.success(pending))
@@ -124,7 +128,7 @@ package final class HistoryKeeper {
         preview(change) { [unowned self] in
             let pending: HistoryUpdate
             do throws(RefusedChange) { pending = try $0.get() } catch { return completion(.failed(error.reason)) }
-            guard pending.next != pending.known else { return completion(.unchanged(pending.known)) }
+            guard pending.next != pending.known || pending.needsMigration else { return completion(.unchanged(pending.known)) }
             let condition = local.has(.changeSettingsBlindly) ? .any : pending.condition
             let write = Write(.set(pending.next.bytes), if: condition, for: .forever)
             records.submit(.write(write), on: RingHistory.name) { [unowned self] outcome in
@@ -147,7 +151,7 @@ package final class HistoryKeeper {
     package func list(_ completion: @escaping (AdministrationAnswer) -> Void) {
         read { [unowned self] in
             switch $0 {
-            case .success((let history, _)): flushes.list { completion(.told(.history(history.items, flushes: $0))) }
+            case .success(let stored): flushes.list { completion(.told(.history(stored.known.items, flushes: $0))) }
             case .failure(let error): completion(.refused("the ring's history cannot be read: \(error.reason)"))
             }
         }
@@ -158,7 +162,8 @@ package final class HistoryKeeper {
         read { [unowned self] in
             switch $0 {
             case .failure(let error): completion(.refused("the ring's history cannot be read: \(error.reason)"))
-            case .success((let history, _)):
+            case .success(let stored):
+                let history: RingHistory = stored.known
                 let number = wanted < 0 ? Int(history.number) + 1 + wanted : wanted
                 guard let item = history.items.first(where: { $0.number == number }),
                     let state = history.state(after: item.number)
@@ -189,7 +194,6 @@ extension RingHistory.State {
         case .replicas: settings != nil
         case .pin(let pin): settings?.pins.contains(pin) == true
         case .parameter(let parameter): settings?.parameters.contains(parameter) == true
-        case .obsolete: true
         case .automaticSharding: settings?.layout == .auto
         case .leaderRules(let rules): settings?.leaderRules == rules
         }

@@ -63,6 +63,9 @@ extension KeyedWrite: WireFormat {
 }
 
 extension WriteAnswer: WireFormat {
+    static let batchKind: UInt8 = 4
+    static let abortedKind: UInt8 = 5
+
     package func write(to writer: inout ByteWriter) {
         switch self {
         case .written(let result):
@@ -75,35 +78,27 @@ extension WriteAnswer: WireFormat {
             writer.write(UInt8(3))
             writer.write(fault)
         case .batch(let answers):
-            writer.write(UInt8(4))
+            writer.write(Self.batchKind)
             writer.write(answers)
         case .aborted(let index, let answer):
-            writer.write(UInt8(5))
+            writer.write(Self.abortedKind)
             writer.write(index)
             writer.write(answer)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        self = try WriteAnswer.one(reader.readUInt8(), &reader, depth: 2)
+        switch try reader.readUInt8() {
+        case Self.batchKind where Self.isOfTransaction(reader): try self.init(migratingTransaction: &reader)
+        case Self.batchKind: self = .batch(try Self.batch(from: &reader))
+        case Self.abortedKind: self = try .aborted(at: reader.readUInt32(), Self.single(reader.readUInt8(), &reader))
+        case let kind: self = try Self.single(kind, &reader)
+        }
     }
 
-    /// Logs of 0.1.0 hold answers to transactions, which nest batches one level deep.
-    static func batch(from reader: inout ByteReader, depth: Int = 2) throws(DecodeError) -> [WriteAnswer] {
+    static func batch(from reader: inout ByteReader) throws(DecodeError) -> [WriteAnswer] {
         var answers: [WriteAnswer] = []
-        for _ in 0..<(try reader.readCount(elementBytesMin: 2)) {
-            answers.append(try one(try reader.readUInt8(), &reader, depth: depth - 1))
-        }
+        for _ in 0..<(try reader.readCount(elementBytesMin: 2)) { answers.append(try single(reader.readUInt8(), &reader)) }
         return answers
-    }
-
-    private static func one(_ kind: UInt8, _ reader: inout ByteReader, depth: Int) throws(DecodeError) -> WriteAnswer {
-        switch kind {
-        case 4 where depth > 0: return .batch(try batch(from: &reader, depth: depth))
-        case 5 where depth > 0:
-            let index = try reader.readUInt32()
-            return .aborted(at: index, try single(try reader.readUInt8(), &reader))
-        default: return try single(kind, &reader)
-        }
     }
 
     static func single(_ kind: UInt8, _ reader: inout ByteReader) throws(DecodeError) -> WriteAnswer {

@@ -16,7 +16,7 @@ extension Parameter {
 
         package var text: String { spec.text }
 
-        /// True for the settings that predate parameters. They are encoded in fields of their own, where 0 also stands for unset.
+        /// True for the settings that have fields of their own in JSON, where 0 also stands for unset.
         package var hasOwnField: Bool { self == .keyEvents || self == .readLeases }
 
         package var spec: Spec {

@@ -37,7 +37,6 @@ extension Parameter: WireFormat {
     static let wireBytesMin: Int = 4
 
     package func write(to writer: inout ByteWriter) {
-        assert(!key.name.hasOwnField, "it has a field of its own")
         writer.write(key.name.rawValue)
         writer.write(key.database != nil)
         writer.write(key.database ?? 0)
@@ -51,6 +50,6 @@ extension Parameter: WireFormat {
         let database: UInt8 = try reader.readUInt8()
         key = Key(name, of: isOfDatabase ? database : nil)
         value = try reader.readBool() ? try reader.readUInt64() : nil
-        guard key.exists, !name.hasOwnField, value.map(name.spec.type.admits) != false else { throw .invalid("parameter") }
+        guard key.exists, value.map(name.spec.type.admits) != false else { throw .invalid("parameter") }
     }
 }

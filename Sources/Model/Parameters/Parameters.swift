@@ -96,8 +96,7 @@ package struct Parameters: Equatable, Sendable {
 extension Parameters: WireFormat {
     private static let countMax: Int = Parameter.Name.ofRing.count + Database.count * Parameter.Name.ofDatabase.count
 
-    /// `RingSettings` writes those that have fields of their own.
-    package func write(to writer: inout ByteWriter) { writer.write(assigned.filter { !$0.key.name.hasOwnField }) }
+    package func write(to writer: inout ByteWriter) { writer.write(assigned) }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         let parameters: [Parameter] = try reader.readArray(elementBytesMin: Parameter.wireBytesMin)

@@ -8,7 +8,7 @@ package struct RingHistory: Equatable, Sendable {
     package static let name = OwnEntry.stem
     package static let slot = Slot(key: name)
     package static let itemsMax = 1_000
-    private static let format: UInt8 = 1
+    private static let format: UInt8 = 2
     private static let numberMax: UInt64 = 1 << 62
 
     package enum Change: Equatable, Sendable {
@@ -20,8 +20,6 @@ package struct RingHistory: Equatable, Sendable {
         case pin(RingSettings.Pin)
         /// A parameter's value from then on.
         case parameter(Parameter)
-        /// Changes nothing. Stored histories have it where releases up to 0.3.0 recorded a feature level.
-        case obsolete
         /// Shards split and merge from then on.
         case automaticSharding
         /// The leading zone and the drained nodes from then on.
@@ -63,7 +61,6 @@ package struct RingHistory: Equatable, Sendable {
                 if !pin.nodes.isEmpty { pins.insert(pin, at: pins.firstIndex { $0.slot > pin.slot } ?? pins.count) }
                 settings?.pins = pins
             case .parameter(let parameter): settings?.parameters.set(parameter)
-            case .obsolete: break
             case .automaticSharding: settings?.layout = .auto
             case .leaderRules(let rules): settings?.leaderRules = rules
             }
@@ -136,18 +133,27 @@ package struct RingHistory: Equatable, Sendable {
 extension RingHistory {
     /// - Throws: where it is none, or one of a later release.
     package init(_ bytes: [UInt8]) throws(DecodeError) {
+        guard !Self.needsMigration(bytes) else {
+            try self.init(migrating: bytes)
+            return
+        }
         var reader = ByteReader(bytes)
         guard try reader.readUInt8() == Self.format else { throw .invalid("history of a later release") }
-        beginning = State()
-        for record: RingRecord in try reader.readArray(elementBytesMin: RingRecord.wireBytesMin) {
-            beginning.take(Item(number: 0, time: Timestamp(milliseconds: 0), change: .node(record), words: ""))
-        }
-        let settings: RingSettings? = try reader.readOptional()
-        beginning.keep(settings)
-        items = try reader.readArray(elementBytesMin: Item.wireBytesMin)
+        try self.init(
+            records: reader.readArray(elementBytesMin: RingRecord.wireBytesMin), settings: reader.readOptional(),
+            items: reader.readArray(elementBytesMin: Item.wireBytesMin))
+    }
+
+    /// `records` and `settings` are those before the first item.
+    init(records: [RingRecord], settings: RingSettings?, items: [Item]) throws(DecodeError) {
         guard items.last.map({ $0.number <= Self.numberMax }) != false,
             zip(items, items.dropFirst()).allSatisfy({ $0.number &+ 1 == $1.number })
         else { throw .invalid("numbers") }
+        for record in records {
+            beginning.take(Item(number: 0, time: Timestamp(milliseconds: 0), change: .node(record), words: ""))
+        }
+        beginning.keep(settings)
+        self.items = items
     }
 
     package var bytes: [UInt8] {
@@ -167,7 +173,22 @@ extension RingHistory.Item: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(number)
         writer.write(time)
-        switch change {
+        writer.write(change)
+        writer.write(words)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        number = try reader.readUInt64()
+        time = try reader.read()
+        change = try reader.read()
+        words = try reader.readString(max: Self.wordsBytesMax)
+    }
+}
+
+/// On disk: do not change the numbers.
+extension RingHistory.Change: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        switch self {
         case .node(let record):
             writer.write(UInt8(1))
             writer.write(record)
@@ -177,46 +198,29 @@ extension RingHistory.Item: WireFormat {
         case .pin(let pin):
             writer.write(UInt8(3))
             writer.write(pin)
-        case .parameter(let parameter) where parameter.key.name == .keyEvents:
-            writer.write(UInt8(4))
-            writer.write(UInt16(clamping: parameter.value ?? 0))
-        case .parameter(let parameter) where parameter.key.name == .readLeases:
-            writer.write(UInt8(5))
-            writer.write(UInt8(clamping: parameter.value ?? 0))
         case .parameter(let parameter):
             writer.write(UInt8(6))
             writer.write(parameter)
-        case .obsolete:
-            writer.write(UInt8(7))
-            writer.write(UInt8(0))
         case .automaticSharding: writer.write(UInt8(8))
         case .leaderRules(let rules):
             writer.write(UInt8(9))
             writer.write(rules)
         }
-        writer.write(words)
     }
+
     package init(from reader: inout ByteReader) throws(DecodeError) {
-        number = try reader.readUInt64()
-        time = try reader.read()
         switch try reader.readUInt8() {
-        case 1: change = .node(try reader.read())
+        case 1: self = .node(try reader.read())
         case 2:
             let number = Int(try reader.readUInt8())
             guard (1...RingSettings.replicasMax).contains(number) else { throw .invalid("copies") }
-            change = .replicas(number)
-        case 3: change = .pin(try reader.read())
-        case 4: change = .parameter(Parameter(.init(.keyEvents), UInt64(try reader.readUInt16())))
-        case 5: change = .parameter(Parameter(.init(.readLeases), try reader.readUInt8() != 0 ? 1 : 0))
-        case 6: change = .parameter(try reader.read())
-        case 7:
-            _ = try reader.readUInt8()
-            change = .obsolete
-        case 8: change = .automaticSharding
-        case 9: change = .leaderRules(try reader.read())
+            self = .replicas(number)
+        case 3: self = .pin(try reader.read())
+        case 6: self = .parameter(try reader.read())
+        case 8: self = .automaticSharding
+        case 9: self = .leaderRules(try reader.read())
         default: throw .invalid("change")
         }
-        words = try reader.readString(max: Self.wordsBytesMax)
     }
 }
 

@@ -18,7 +18,6 @@ package struct RingSettings: Equatable, Sendable {
 
     package static let pinsMax = 1_000
     package static let replicasMax = 7
-    static let bytesMax = 1024 * 1024
 
     /// Of the change that made them.
     package internal(set) var number: UInt64
@@ -49,44 +48,32 @@ package struct RingSettings: Equatable, Sendable {
         self.pins = pins
     }
 
-    /// - Throws: where it is none.
-    package init(_ bytes: [UInt8]) throws(DecodeError) {
-        var reader = ByteReader(bytes)
-        number = try reader.readUInt64()
-        replicas = Int(try reader.readUInt8())
-        pins = try reader.readArray(elementBytesMin: Pin.wireBytesMin)
-        // Settings that were stored by a release up to 0.3.0 may end before any of the following fields.
-        let keyEvents: UInt16 = reader.isAtEnd ? 0 : try reader.readUInt16()
-        // The byte before that of the leases is unused.
-        let readLeases: Bool = reader.isAtEnd ? false : try reader.readUInt16() >> 8 != 0
-        if !reader.isAtEnd { layout = DatabaseLayout(code: try reader.readUInt8()) }
-        if !reader.isAtEnd { parameters = try reader.read() }
-        if !reader.isAtEnd { leaderRules = try reader.read() }
-        parameters.set(Parameter(.init(.keyEvents), UInt64(keyEvents)))
-        parameters.set(Parameter(.init(.readLeases), readLeases ? 1 : 0))
+    func validate() throws(DecodeError) {
         guard number > 0, (1...Self.replicasMax).contains(replicas), zip(pins, pins.dropFirst()).allSatisfy({ $0.slot < $1.slot })
         else { throw .invalid("settings of the ring") }
     }
+}
 
-    package var bytes: [UInt8] {
-        var writer = ByteWriter()
+/// On disk: do not change it.
+extension RingSettings: WireFormat {
+    package func write(to writer: inout ByteWriter) {
         writer.write(number)
         writer.write(UInt8(clamping: replicas))
         writer.write(pins)
-        writer.write(UInt16(clamping: parameters.value(of: .keyEvents)))
-        writer.write(UInt8(0))
-        writer.write(UInt8(clamping: parameters.value(of: .readLeases)))
         writer.write(layout.code)
         writer.write(parameters)
         writer.write(leaderRules)
-        return writer.bytes
     }
-}
 
-/// As bytes with their count.
-extension RingSettings: WireFormat {
-    package func write(to writer: inout ByteWriter) { writer.write(bytes) }
-    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(try reader.readBytes(max: Self.bytesMax)) }
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        number = try reader.readUInt64()
+        replicas = Int(try reader.readUInt8())
+        pins = try reader.readArray(elementBytesMin: Pin.wireBytesMin)
+        layout = DatabaseLayout(code: try reader.readUInt8())
+        parameters = try reader.read()
+        leaderRules = try reader.read()
+        try validate()
+    }
 }
 
 extension RingSettings.Pin: WireFormat {

@@ -46,6 +46,30 @@ final class ShardMigrationTests: XCTestCase {
         XCTAssertEqual(values(in: ring), keys)
     }
 
+    func test_history_ofAnEarlierFormat_isRewrittenThroughTheLog_evenIfNothingChanges() throws {
+        let ring = ring()
+        try ring.start { $0.layout = .always }
+        ring.nodes.run(for: .seconds(5))
+        func copies() -> [[UInt8]?] {
+            ring.nodes.hosts.map { $0.store.entry(in: RingHistory.slot, key: RingHistory.name)?.value }
+        }
+        let history = try RingHistory(XCTUnwrap(copies()[0]))
+        var writer = ByteWriter()
+        writer.write(UInt8(1))
+        writer.write([RingRecord]())
+        writer.write(true)
+        writer.write([1, 0, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 0, try XCTUnwrap(history.state.settings).layout.code])
+        writer.write(history.items)
+        let earlier = writer.bytes
+        XCTAssertEqual(try RingHistory(earlier).state, history.state)
+        let present = try RingHistory(earlier).bytes
+        ring.nodes.turn(ring.nodes.hosts[0]) {
+            $0.coordinator.ask(.write(Write(.set(earlier), for: .forever)), of: RingHistory.name) { _ in }
+        }
+        XCTAssertTrue(ring.nodes.run(until: { copies().contains(earlier) }))
+        XCTAssertTrue(ring.nodes.run(until: { copies() == [present, present, present] }))
+    }
+
     func test_ring_withANodeAway_waitsForItsFlags() throws {
         let ring = ring()
         try ring.start { $0.evictAfter = .seconds(600) }

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcTestSupport
 import TorcWire
@@ -30,6 +31,22 @@ final class DiskHistoryTests: XCTestCase {
         XCTAssertEqual(history.lives.count, DiskHistory.livesMax)
         XCTAssertTrue(history.covers(Testimony(life: 99, position: 99)))
         XCTAssertFalse(history.covers(Testimony(life: 1, position: 0)))
+    }
+
+    func test_memory_ofAnEarlierFormat_isReadWhereverItEnds() throws {
+        let (records, history) = ([RingRecord.sample("node1", disk: 4, port: 7)], history([(11, 100)]))
+        var writer = ByteWriter()
+        writer.writeRaw([1, 3])
+        writer.write(records)
+        XCTAssertTrue(RingMemory.needsMigration(writer.bytes))
+        XCTAssertNil(try RingMemory(migrating: writer.bytes).history)
+        writer.write(history)
+        XCTAssertNil(try RingMemory(migrating: writer.bytes).settings)
+        writer.write([7, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0] as [UInt8])
+        let memory = try RingMemory(RingMemory(migrating: writer.bytes).bytes)
+        XCTAssertEqual(memory.records, records)
+        XCTAssertEqual(memory.history, history)
+        XCTAssertEqual(memory.settings, RingSettings(number: 7, replicas: 5))
     }
 
     func test_memory_withAndWithoutHistory_isReadBack() throws {

@@ -7,9 +7,9 @@ import TorcStore
 ///
 ///     format 1 · replicas 1 · records · history · settings · users
 ///
-/// It ends after the last part that is known.
+/// The last three are optional values. This is on disk: do not change it.
 struct RingMemory {
-    private static let format: UInt8 = 1
+    private static let format: UInt8 = 2
 
     let replicas: Int
     let records: [RingRecord]
@@ -30,10 +30,9 @@ struct RingMemory {
         guard try reader.readUInt8() == RingMemory.format else { throw .invalid("format") }
         replicas = Int(try reader.readUInt8())
         records = try reader.readArray(elementBytesMin: RingRecord.wireBytesMin)
-        history = reader.isAtEnd ? nil : try reader.read()
-        let written = reader.isAtEnd ? [] : try reader.readBytes(max: bytes.count)
-        settings = written.isEmpty ? nil : try RingSettings(written)
-        users = reader.isAtEnd ? nil : try reader.read()
+        history = try reader.readOptional()
+        settings = try reader.readOptional()
+        users = try reader.readOptional()
     }
 
     var bytes: [UInt8] {
@@ -41,10 +40,9 @@ struct RingMemory {
         writer.write(RingMemory.format)
         writer.write(UInt8(clamping: replicas))
         writer.write(records)
-        guard let history else { return writer.bytes }
         writer.write(history)
-        if settings != nil || users != nil { writer.write(settings?.bytes ?? []) }
-        if let users { writer.write(users) }
+        writer.write(settings)
+        writer.write(users)
         return writer.bytes
     }
 
@@ -54,7 +52,7 @@ struct RingMemory {
         try store.loadMeta { (key, value) throws(StoreError) in
             guard key == .ring else { return }
             do throws(DecodeError) {
-                found = try RingMemory(value)
+                found = try needsMigration(value) ? RingMemory(migrating: value) : RingMemory(value)
             } catch {
                 throw StoreError("the data folder is damaged: ring records: \(error); give an empty -data")
             }

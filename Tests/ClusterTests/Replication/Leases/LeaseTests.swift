@@ -1,4 +1,5 @@
 import TorcModel
+import TorcTestSupport
 import XCTest
 
 @testable import TorcCluster
@@ -88,6 +89,6 @@ final class LeaseTests: XCTestCase {
         XCTAssertNotNil(nodes.ask(leader, .get, key))
         XCTAssertFalse(isReadInItsTurn(at: leader))
         let settings = try XCTUnwrap(leader.node?.sharedSettings)
-        XCTAssertEqual(try RingSettings(settings.bytes), settings)
+        XCTAssertEqual(try settings.reread(), settings)
     }
 }
