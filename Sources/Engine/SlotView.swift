@@ -59,7 +59,13 @@ package protocol SlotView: AnyObject {
 
     /// How many wait in a line; nil: nobody waits in the shard.
     var waiters: ((Wait.Line) -> Int)? { get }
+    /// Nil if no client is blocked, or this view cannot wait for them.
+    var awaitedKeys: (any AwaitedKeys)? { get }
     /// Keeps a collection as it is now, for the later pieces of a reply.
     /// - Returns: under which number.
     func keep(_ head: DraftEntry) -> UInt64
+}
+
+extension SlotView {
+    package var awaitedKeys: (any AwaitedKeys)? { nil }
 }

@@ -43,6 +43,7 @@ extension ProcedureRun {
             throw RedisFault(.full(reason))
         }
         if !context.hasRoom { try checkMaxmemory(for: info) }
+        if let awaitedKeys { try giveWay(to: awaitedKeys, info) }
         if info.mayWait { context.waiters = view?.waiters }
         do { try handler(context) } catch {
             if error == RedisFault(.damaged) { view?.verifyReadEntries() }

@@ -16,12 +16,13 @@ extension ProcedureRun {
             let end = command.withArguments({ run($0, command.version, script: { script }, from: start) })
                 ?? runLong(command, from: start)
         else { return nil }
-        if share.isUsedUp, !hasLeftSlot, !hasYielded { view?.noteOverrun() }
+        if share.isUsedUp, !hasLeftSlot, !hasYielded, !awaitsWaiters { view?.noteOverrun() }
         guard context.wait.take() == nil, context.pieces.rest == nil, !share.isUsedUp, end.fault?.limit == nil else {
             draft.undo(to: start)
             reply = ProcedureReply()
             return nil
         }
+        awaitedKeys?.endCommand()
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
         var withMessages: [UInt8]?
         if !reply.bytes.isEmpty {

@@ -56,6 +56,9 @@ final class ProcedureRun {
     private(set) var hasLeftSlot: Bool = false
     /// True if the share is used up only because a long command holds a database that the procedure needs.
     private(set) var hasYielded: Bool = false
+    /// True if the share is used up only because blocked clients have to be served first.
+    private(set) var awaitsWaiters: Bool = false
+    private(set) var awaitedKeys: (any AwaitedKeys)?
     /// A later piece of a long reply is short, and is never given up.
     private var isPiece: Bool = false
 
@@ -85,6 +88,7 @@ final class ProcedureRun {
         (neededSlot, share, looks, context.hasRoom) = (nil, TimeShare(), 0, hasRoom)
         (context.lookups, context.repliesWithOldString) = ((0, 0), false)
         (looksBeforeGuess, hasLeftSlot, hasYielded) = (nil, false, false)
+        (awaitedKeys, awaitsWaiters) = (view?.awaitedKeys, false)
     }
 
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
@@ -134,8 +138,13 @@ final class ProcedureRun {
         return share.isUsedUp
     }
 
+    func awaitWaiters() {
+        awaitsWaiters = true
+        share.useUp()
+    }
+
     private func overrun() -> OperationFault {
-        guard !hasYielded else { return .interrupted }
+        guard !hasYielded, !awaitsWaiters else { return .interrupted }
         guard !hasLeftSlot else { return .otherSlot }
         view?.noteOverrun()
         return .procedureTooSlow
@@ -189,6 +198,7 @@ final class ProcedureRun {
             }
             if isOnly { return try appendOnlyReply(to: procedure, end.fault) }
             appendReply()
+            awaitedKeys?.endCommand()
             // Only the first was found to be long. If a later one were killed, the first would be lost with it.
             if runner.gate != nil { break }
             wasQuick = end.isQuick
@@ -211,6 +221,9 @@ final class ProcedureRun {
             reply.append(.rest(.init(snapshot: snapshot, done: UInt64(done))))
         }
         appendReply(from: earlier == nil ? 0 : context.pieces.start)
+        if let expiry = draft.removedExpiry, CommandTable.find(procedure.commands[0])?.mayWait == true {
+            reply.append(removedExpiry: expiry)
+        }
     }
 
     func appendReply(from start: Int = 0) {

@@ -57,6 +57,7 @@ extension ShardService {
         if isDue(longCommands.nextStepAt) { longCommands.step() }
         if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
         if isDue(provisional.nextReminderAt) { provisional.remindSlowMembers() }
+        if blockedClients.hasDeferred, !admission.blockedShards.isEmpty { blockedClients.retryDeferred() }
         replicator.runTimers()
         guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
         replicator.beginFlush()
@@ -83,7 +84,10 @@ extension ShardService {
     /// A standby has the keys that its source has.
     private var evicts: Bool { memory.hasMemoryLimits && !admission.isStandby }
     private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
-    private var hasWork: Bool { readPath.isDue || responder.hasWork || blockedClients.isAnyDue || admission.hasDrainedLog }
+    private var hasWork: Bool {
+        readPath.isDue || responder.hasWork || blockedClients.isAnyDue || blockedClients.promises.hasEnded
+            || admission.hasDrainedLog
+    }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
 
     private func flush() {
@@ -97,6 +101,7 @@ extension ShardService {
             replicator.handleOwnMessages()
             responder.deliverLocal()
             if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
+            if exchange(&blockedClients.promises.hasEnded, with: false) { admission.resumeBlocked() }
             if readPath.isDue { readPath.answerReads() }
             replicator.stepShards()
             if replicator.confirmations.isRoundDue {

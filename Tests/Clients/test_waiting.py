@@ -24,7 +24,7 @@ COMMANDS = [
     (GROUP, READ_GROUP, 'XADD a 2-1 f v'),
 ]
 # What is there, who waits in which order, and what is done then. All are served in the end.
-# Torc serves waiters a moment after a write, so each | waits until one more of them has its reply.
+# In Torc an addition may overtake a waiter, so each | waits until one more of them has its reply.
 STORIES = [
     ('', 'BLPOP a 0; BRPOP a 0; BLMOVE a b LEFT LEFT 0; BLMPOP 0 1 a LEFT COUNT 2; BLPOP a 0; BLPOP c a 0', 'RPUSH a 1 2 3 4 5 6 7 8'),
     ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1 | LPUSH a 2 | LPUSH a 3 | LPUSH a 4'),
@@ -47,6 +47,16 @@ STORIES = [
     (f'XADD a 1-1 f v; {GROUP}', READ_GROUP, 'XGROUP DESTROY a g'),
     (GROUP, READ_GROUP, 'DEL a'),
     (GROUP, READ_GROUP, 'SET a text'),
+    # Nothing else overtakes a waiter, whether the pipeline goes as single commands or as a series.
+    *(('', 'BLPOP a 0', f'RPUSH a 1; {then}{padding}') for padding in ('', '; EXISTS b' * 10) for then in (
+        'LLEN a', 'LPOP a', 'DEL b a', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
+        '''EVAL "return redis.call('RPOP', KEYS[1])" 1 a''')),
+    ('', 'BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0', '; '.join(f'LPUSH a {job}; LTRIM a 0 0' for job in range(6))),
+    ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; EXEC; MULTI; DEL a; EXEC'),
+    ('', 'BLPOP b 0', 'RPUSH a 1; LMOVE a b LEFT LEFT; DEL b'),
+    ('', 'BZPOPMIN a 0', 'ZADD a 1 x; ZREMRANGEBYRANK a 0 -1'),
+    ('', 'XREAD BLOCK 0 STREAMS a $', 'XADD a MAXLEN 1 1-1 f v; XADD a MAXLEN 1 2-1 f v'),
+    (GROUP, READ_GROUP, 'XADD a 1-1 f v; XDEL a 1-1'),
 ]
 LEFT = '; '.join(f'LRANGE {key} 0 -1; ZRANGE {key} 0 -1 WITHSCORES' for key in 'abc')
 
@@ -289,6 +299,19 @@ class Failovers(unittest.TestCase):
                 self.assertEqual(waiter.reply(), b'*-1\r\n')
                 self.assertEqual(waiter.reply(), CLOSED)
             self.ring.await_settled()
+
+    def test_a_key_that_is_put_back_keeps_its_ttl(self):
+        waiter, pusher, other = (self.scene.client(self.others[0].address) for _ in range(3))
+        number = int(waiter.ask(b'CLIENT', b'ID')[1:])
+        self.scene.waiter('BLPOP a 0', waiter)
+        with self.paused(self.leader):
+            pusher.send('''EVAL "redis.call('RPUSH', KEYS[1], 'x') return redis.call('PEXPIREAT', KEYS[1], 4102444800000)" 1 a''')
+            for _ in range(2): other.run('PING')
+            waiter.close()
+            until(lambda: b'id=' not in other.run(f'CLIENT LIST ID {number}')[0], 10, 'the connection is gone')
+        self.assertEqual(pusher.reply(), b':1\r\n')
+        until(lambda: other.run('LLEN a') == [b':1\r\n'], 10, 'the element is there')
+        self.assertEqual(other.run('PEXPIRETIME a'), [b':4102444800000\r\n'])
 
     def test_what_was_popped_for_a_closed_connection_is_put_back(self):
         for waiting, serving, reading in (('BLPOP a 0', 'RPUSH a x y z', 'LRANGE a 0 -1'),

@@ -38,6 +38,7 @@ extension Draft {
     /// With its expiry. The pages of a collection are removed later (`noteGarbage`).
     package func remove(_ entry: DraftEntry) {
         if entry.cell.pointee.state.isChanged, entry.isThere { (entry.cell.pointee.wasOwnRemoved, hasRemovedOwn) = (true, true) }
+        if let expiry = entry.expiry { removedExpiry = expiry }
         willChange(entry, toCount: 0)
         let cell = entry.cell
         (cell.pointee.state.count, cell.pointee.state.kind, cell.pointee.state.expiry) = (0, .nothing, nil)

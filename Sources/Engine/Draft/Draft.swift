@@ -73,6 +73,8 @@ package final class Draft {
     package internal(set) var mayHaveQuietChanges: Bool = false
     /// True once it has removed a record that it had written.
     var hasRemovedOwn: Bool = false
+    /// The expiry of the latest record that it has removed and that had one.
+    package internal(set) var removedExpiry: Timestamp?
 
     package init(read: @escaping (DraftEntry, Draft) -> Void) { self.read = read }
 
@@ -82,6 +84,7 @@ package final class Draft {
         events = notesEvents ? [] : nil
         (idVersion, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
         (patchBytesMin, hasBases, plainStringBytesMax, hasRemovedOwn) = (.max, false, .max, false)
+        removedExpiry = nil
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }

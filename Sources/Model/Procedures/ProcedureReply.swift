@@ -24,7 +24,7 @@ package struct ProcedureReply {
         case rest(Rest)
     }
 
-    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event, flush, readKey }
+    private enum Kind: UInt8 { case reply, publication, wait, rest, denial, summary, event, flush, readKey, removedExpiry }
     package static var headBytes: Int { 5 }
 
     package private(set) var bytes: [UInt8]
@@ -78,6 +78,13 @@ package struct ProcedureReply {
     package mutating func append(readKey: [UInt8]) { readKey.withUnsafeBytes { append(.readKey, $0) } }
     /// See `Procedure.reportsReads`.
     package var readKeys: [ArraySlice<UInt8>] { pieces(of: .readKey) }
+
+    package mutating func append(removedExpiry: Timestamp) { append(.removedExpiry, removedExpiry) }
+    /// When the key would have expired that a blocking pop has emptied.
+    package var removedExpiry: Timestamp? {
+        var reader: ByteReader = ByteReader(Array(pieces(of: .removedExpiry).first ?? []))
+        return try? reader.read()
+    }
 
     package mutating func append(_ flush: ScriptFlush) { append(.flush, flush) }
 

@@ -49,12 +49,16 @@ extension RedisNode {
     func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
         var reply = outcome.procedureReply
         guard series.mayWait else { return false }
-        let pushes = series.procedure.commands.compactMap { reply?.next { _ in }.flatMap($0.undoing) }
+        var pushes = series.procedure.commands.compactMap { reply?.next { _ in }.flatMap($0.undoing) }
         guard !pushes.isEmpty else { return false }
         // A command that blocks on several slots is alone in its series, and has popped from one of them.
-        let database: Database = series.procedure.database
-        clients.requests?.giveBack(
-            Procedure(pushes.reversed(), in: database, .two, isWrite: true), in: database.slot(of: pushes[0][1]))
+        let (database, key): (Database, [UInt8]) = (series.procedure.database, pushes[0][1])
+        pushes.reverse()
+        if let expiry = reply?.removedExpiry {
+            guard clients.time.map({ $0 < expiry }) != false else { return true }
+            pushes.append(RESPCommand([Array("pexpireat".utf8), key, Array("\(expiry.milliseconds)".utf8), Array("nx".utf8)]))
+        }
+        clients.requests?.giveBack(Procedure(pushes, in: database, .two, isWrite: true), in: database.slot(of: key))
         return true
     }
 

@@ -95,6 +95,7 @@ package final class Admission: ServingPart {
             found.subtract(.waiters)
         }
         if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
+        if case .promise(let queues) = awaited, queues.isPromised, queues.holdsRequests { return .waitForTurn }
         if hasPartialLocks(replica, found) || request.operation.isStep {
             let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)
             let isHeld: Bool =
@@ -114,6 +115,7 @@ package final class Admission: ServingPart {
     /// Whether requests of the shard may wait for locks that do not concern the others.
     private func hasPartialLocks(_ replica: Replica, _ found: Obstacles) -> Bool {
         replica.isPartial || found.includeAny(.locks) || lockTable.mayBlock(replica.firstSlot, replica)
+            || found.contains(.waiters) && blockedClients.areAnyPromised
     }
 
     /// Whether an earlier request of its connection is waiting, or running as a long command.
@@ -155,7 +157,9 @@ package final class Admission: ServingPart {
         let replica: Replica = replica(request.slot)
         switch decide(request, from: origin, replica, since: since, awaited: awaited) {
         case .run(let leadership):
-            if request.operation.isWrite {
+            if blockedClients.areAnyPromised, let queues = blockedClients.promises.obstacle(to: request) {
+                executor.noteAwaited(.promise(queues))
+            } else if request.operation.isWrite {
                 writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
             } else {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
@@ -163,6 +167,12 @@ package final class Admission: ServingPart {
             // It has come upon a lock, and has done nothing.
             guard let needed = executor.takeAwaited() else { return }
             if case .keys = needed { reservations.noteWait(in: request.slot) }
+            if case .promise(let queues) = needed {
+                // Most writes to an awaited key serve nobody, and then nothing has to wait.
+                if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
+                guard queues.isPromised else { return dispatch(request, from: origin, since: since, isAttempt: isAttempt) }
+                queues.holdsRequests = true
+            }
             noteBlocked(replica)
             hold(request, from: origin, replica, since: since, awaited: needed)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
@@ -239,6 +249,7 @@ package final class Admission: ServingPart {
         for replica in shards.map(replica) where replica.leadership != nil {
             if let line = queue[replica] { expire(line, isBlocked: true) }
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
+            if blockedClients.areAny { held = held.filter(\.isOfWokenClient) + held.filter { !$0.isOfWokenClient }[...] }
             while let item = held.first, !hasPartialLocks(replica, obstacles(in: replica)),
                 !isBlocked(item.request, in: replica, by: obstacles(in: replica))
             {

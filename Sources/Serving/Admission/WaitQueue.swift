@@ -12,14 +12,20 @@ struct HeldRequest {
 
     /// True if it needs all keys of its slot, and waits for no other. A span may wait for a transaction that wants this slot next.
     var claimsSlot: Bool { if case .slot = awaited?.claim?.scope { true } else { request.operation.claimsSlot && span == nil } }
+    /// Its connection has no earlier request open, and the requests that waited for it must not overtake it.
+    var isOfWokenClient: Bool {
+        if case .procedure(let procedure) = request.operation { procedure.manner == .woken } else { false }
+    }
     var span: SlotFetch.Span? { request.operation.fetch?.span }
 }
 
-/// What a procedure has come upon while it ran, and found locked.
+/// What a procedure has come upon while it ran, and found locked or promised.
 enum Awaited {
     /// A database other than its own.
     case database(Database)
     case keys(Claim)
+    /// A key that is promised to blocked clients.
+    case promise(KeyQueues)
 
     var database: Database? { if case .database(let database) = self { database } else { nil } }
     var claim: Claim? { if case .keys(let claim) = self { claim } else { nil } }

@@ -11,16 +11,6 @@ import TorcWire
 /// Invariant: a key is due whenever the head of one of its queues may succeed and has not been woken. That is after a write to the key,
 /// and when a queue has a new head.
 package final class BlockedClients: ServingPart {
-    /// The wait queues of one key.
-    private final class KeyQueues {
-        let slot: Slot
-        /// Each queue is non-empty and sorted by rank.
-        var all: [(purpose: [UInt8], waiters: [Waiter])] = []
-        var isDue = false
-
-        init(in slot: Slot) { self.slot = slot }
-    }
-
     /// How long a woken waiter may hold up the waiters behind it.
     private static let wakeTimeout = Duration.milliseconds(200)
 
@@ -37,12 +27,24 @@ package final class BlockedClients: ServingPart {
     /// In order of waking. Some of these waiters have left since.
     private var woken = Deque<(waiter: Waiter, at: Instant)>()
 
+    private(set) lazy var promises: Promises = Promises(self)
+    /// How many waiters have been woken and have not left.
+    private var awakeCount: Int = 0
+
     package var waiterCount: Int { waiters.count }
     var wokenCount: Int { woken.count }
     var isAnyDue: Bool { !due.isEmpty }
     func areAny(in slot: Slot) -> Bool { slots.contains(slot) }
 
     var areAny: Bool { !slots.isEmpty }
+    var areAnyPromised: Bool { awakeCount > 0 || !due.isEmpty || !deferred.isEmpty }
+
+    func queues(of key: UnsafeRawBufferPointer, in database: Database) -> KeyQueues? {
+        let slot: Slot = database.slot ?? Slot(key: key)
+        return slots.contains(slot) ? names[slot]?[database.name(of: Array(key))] : nil
+    }
+
+    func queues(named name: [UInt8], in slot: Slot) -> KeyQueues? { names[slot]?[name] }
 
     func count(in queue: Wait.Line, of slot: Slot) -> Int {
         names[slot]?[queue.name]?.all.first { $0.purpose == queue.purpose }?.waiters.count ?? 0
@@ -89,6 +91,7 @@ package final class BlockedClients: ServingPart {
 
     private func remove(_ id: Waiter.ID) {
         guard let waiter = waiters.removeValue(forKey: id) else { return }
+        if waiter.isWoken { awakeCount -= 1 }
         for queue in waiter.queues {
             guard let queues = names[waiter.slot]?[queue.name],
                 let index = queues.all.firstIndex(where: { $0.purpose == queue.purpose }),
@@ -97,6 +100,8 @@ package final class BlockedClients: ServingPart {
             queues.all[index].waiters.remove(at: position)
             if queues.all[index].waiters.isEmpty { queues.all.remove(at: index) } else if position == 0 { markDue(queues) }
             if queues.all.isEmpty { names[waiter.slot]?[queue.name] = nil }
+            if waiter.isWoken { queues.awakeCount -= 1 }
+            promises.review(queues)
         }
         guard names[waiter.slot]?.isEmpty == true else { return }
         names[waiter.slot] = nil
@@ -115,10 +120,12 @@ package final class BlockedClients: ServingPart {
         }
     }
 
-    private func markDue(_ queues: KeyQueues) {
+    func markDue(_ queues: KeyQueues) {
         if !queues.isDue { due.append(queues) }
         queues.isDue = true
     }
+
+    var hasDeferred: Bool { !deferred.isEmpty }
 
     /// Checks the deferred keys again in this turn.
     func retryDeferred() { due += exchange(&deferred, with: []) }
@@ -128,6 +135,7 @@ package final class BlockedClients: ServingPart {
         var tried = Set<Waiter.ID>()
         for queues in exchange(&due, with: []) {
             queues.isDue = false
+            defer { promises.review(queues) }
             guard !queues.all.isEmpty, !wakeHeads(of: queues, &tried) else { continue }
             queues.isDue = true
             deferred.append(queues)
@@ -173,6 +181,8 @@ package final class BlockedClients: ServingPart {
     private func wake(_ waiter: Waiter) {
         guard !waiter.isWoken else { return }
         waiter.isWoken = true
+        awakeCount += 1
+        for queue in waiter.queues { names[waiter.slot]?[queue.name]?.awakeCount += 1 }
         woken.append((waiter, now))
         send(.waiter(.wake(waiter.id.number)), to: waiter.id.node)
     }

@@ -65,6 +65,10 @@ package final class Executor: ServingPart {
         if snapshot != nil { view.draft.ignoreFlushes() }
         if isPlainRead { view.verifiesEntries = false }
         let answer: WriteAnswer = run(procedure, by: runner, on: view, as: request)
+        if blockedClients.areAny, answer == .refused(.interrupted), let queues = blockedClients.promises.obstacle {
+            if !cold.hasMissed { awaited = .promise(queues) }
+            return answer
+        }
         guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, overrun != slot, !cold.hasMissed,
             let needed = conflict(of: view, isWrite: procedure.isWrite, replica)
         else { return answer }

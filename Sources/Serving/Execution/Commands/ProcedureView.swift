@@ -84,6 +84,10 @@ final class ProcedureView: SlotView {
         return { [unowned self] in service.blockedClients.count(in: $0, of: $0.name.withUnsafeBytes(draft.slot(of:))) }
     }
 
+    var awaitedKeys: (any AwaitedKeys)? {
+        service.blockedClients.areAny && !isOfCopy ? service.blockedClients.promises.beginProcedure() : nil
+    }
+
     func keep(_ head: DraftEntry) -> UInt64 {
         let number = draw()
         if let entry = draft.copy(of: head) {

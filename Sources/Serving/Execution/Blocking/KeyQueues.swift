@@ -1,0 +1,20 @@
+import TorcModel
+
+/// The wait queues of one key.
+final class KeyQueues {
+    let slot: Slot
+    /// Each queue is non-empty and sorted by rank.
+    var all: [(purpose: [UInt8], waiters: [Waiter])] = []
+    var isDue: Bool = false
+    /// How many of its waiters have been woken.
+    var awakeCount: Int = 0
+    /// How many additions have passed since the key was promised.
+    var additionCount: Int = 0
+    /// True if a request waits for the promise to end.
+    var holdsRequests: Bool = false
+
+    init(in slot: Slot) { self.slot = slot }
+
+    /// True while a waiter may be about to be served.
+    var isPromised: Bool { awakeCount > 0 || isDue && !all.isEmpty }
+}

@@ -1,0 +1,64 @@
+import TorcEngine
+import TorcModel
+import TorcWire
+
+/// Keeps what a write has added for the clients that are blocked on its key, until their commands have come back to the leader.
+///
+/// Invariant: while a key is promised, only those commands and further additions use it. Other requests wait in `Admission`. A waiter
+/// that does not come back loses the promise with its wake-up.
+final class Promises: AwaitedKeys {
+    private unowned let clients: BlockedClients
+    /// The keys to which the running command has added.
+    private var additions: [KeyQueues] = []
+    /// The key for which the latest procedure was given up.
+    private(set) var obstacle: KeyQueues?
+    /// True if a promise has ended for which requests wait.
+    var hasEnded: Bool = false
+
+    init(_ clients: BlockedClients) { self.clients = clients }
+
+    func beginProcedure() -> Promises {
+        additions.removeAll(keepingCapacity: true)
+        obstacle = nil
+        return self
+    }
+
+    var areAnyPromised: Bool { clients.areAnyPromised }
+
+    func admits(_ key: UnsafeRawBufferPointer, in database: Database, additionsMax: Int) -> Bool {
+        guard let queues = clients.queues(of: key, in: database), queues.isPromised else { return true }
+        queues.additionCount += 1
+        guard queues.additionCount >= additionsMax else { return true }
+        obstacle = queues
+        return false
+    }
+
+    func noteAddition(to key: UnsafeRawBufferPointer, in database: Database) {
+        if let queues = clients.queues(of: key, in: database) { additions.append(queues) }
+    }
+
+    func endCommand() {
+        for queues in additions { clients.markDue(queues) }
+        additions.removeAll(keepingCapacity: true)
+    }
+
+    /// The promised key that a write other than a procedure would change.
+    func obstacle(to request: ForwardedRequest) -> KeyQueues? {
+        let names: [[UInt8]] =
+            switch request.operation {
+            case .write: [request.key]
+            case .batch(let items): items.map(\.key)
+            default: []
+            }
+        return names.lazy.compactMap { [clients] name in
+            clients.queues(named: name, in: Database(of: name, in: request.slot) == .zero ? Slot(key: name) : request.slot)
+        }.first(where: \.isPromised)
+    }
+
+    /// Call this when a key may no longer be promised.
+    func review(_ queues: KeyQueues) {
+        guard !queues.isPromised else { return }
+        if queues.holdsRequests { hasEnded = true }
+        (queues.holdsRequests, queues.additionCount) = (false, 0)
+    }
+}
