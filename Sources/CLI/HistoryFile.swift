@@ -21,7 +21,15 @@ enum HistoryFile {
     static func mayKeep(_ line: [UInt8]) -> Bool {
         let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { Command.text($0).uppercased() }
         if ["AUTH", "HELLO", "MIGRATE"].contains(words.first) { return false }
-        if words.contains(where: ["SETUSER", "REQUIREPASS", "MASTERAUTH", "DRYRUN"].contains) { return false }
+        if words.contains(where: ["SETUSER", "DRYRUN", "AUTH"].contains) { return false }
+        // Settings such as requirepass and masterauth, flags such as -password, and fields of JSON, wherever their value stands.
+        let names: [Substring] = words.flatMap { $0.split { !$0.isLetter && !$0.isNumber } }
+        let isOfKeys: Bool = ["GET", "SET", "DEL", "DELETE"].contains(words.first)
+        if !isOfKeys, names.contains(where: { name in ["PASS", "PASSWORD", "AUTH", "SECRET"].contains(where: name.hasSuffix) }) {
+            return false
+        }
+        // An address with a login.
+        if words.contains(where: { $0.split(separator: "/").dropFirst().contains { $0.contains("@") } }) { return false }
         if words.first == "IMPORT", line.contains(UInt8(ascii: "@")) { return false }
         let isOfUsers = words.first.map { $0 == "ACL" || !Command.names.contains($0) } ?? false
         return !isOfUsers || !line.contains(where: "<>#!".utf8.contains)

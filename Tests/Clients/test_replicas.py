@@ -107,11 +107,23 @@ class ReadOnlyPortTests(GuardedCase):
         node.start('-storage', 'memory', '-replicas', 1, '-readonly-port', address[1], '-password-file', password, '-tls-only',
                    *authority.issue().flags).await_ready()
         self.assertRegex(talk(address, b'PING\r\n'), b'^-TLSONLY')
-        said = b'GET a|AUTH %s|ACL SETUSER app on >x ~a +@all|AUTH app x|GET a|GET b|SET a 1|READWRITE|SET a 1|QUIT|' % password.read_bytes().strip()
+        setup = b'AUTH %s\r\nACL SETUSER app on >x ~a +@all\r\nQUIT\r\n' % password.read_bytes().strip()
+        self.assertEqual(talk((HOST, node.port), setup, context), b'+OK\r\n' * 3)
+        said = b'GET a|AUTH %s|AUTH app x|GET a|GET b|SET a 1|READWRITE|SET a 1|QUIT|' % password.read_bytes().strip()
         self.assertEqual([line.split()[0] for line in talk(address, said.replace(b'|', b'\r\n'), context).splitlines()],
-                         b'-NOAUTH +OK +OK +OK $-1 -NOPERM -READONLY +OK -READONLY +OK'.split())
+                         b'-NOAUTH +OK +OK $-1 -NOPERM -READONLY +OK -READONLY +OK'.split())
         for request in (b'{"type":"SET","key":"k","value":"v"}\n', b'PUT /kv/k HTTP/1.1\r\nHost: localhost\r\n\r\n'):
             self.assertIn(b'read-only port', talk(address, request, context))
+
+    def test_it_changes_no_setting_and_no_user(self):
+        node = self.node()
+        address = (HOST, node.port + 10000)
+        node.start('-storage', 'memory', '-replicas', 1, '-readonly-port', address[1]).await_ready()
+        for change in (b'CONFIG SET maxmemory 1', b'CONFIG SET requirepass x', b'ACL SETUSER a on', b'ACL DELUSER a', b'SCRIPT FLUSH',
+                       b'CLIENT PAUSE 100000'):
+            self.assertRegex(talk(address, change + b'\r\nQUIT\r\n'), b'^-READONLY', change)
+            self.assertRegex(talk(address, b'MULTI\r\n' + change + b'\r\nEXEC\r\nQUIT\r\n'), b'EXECABORT', change)
+        self.assertIn(b'maxmemory\r\n$1\r\n0\r\n', talk(address, b'CONFIG GET maxmemory\r\nQUIT\r\n'))
 
     def test_an_automatic_port_that_clients_cannot_reach_is_not_listed(self):
         """Nothing listens on the host of -client-addr, as behind a NAT that forwards only the known ports."""

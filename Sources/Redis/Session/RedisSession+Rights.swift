@@ -7,7 +7,9 @@ extension RedisSession {
     @inline(never)
     mutating func deny(_ command: RESPCommand, _ info: CommandInfo, by rights: Rights, _ writer: inout RESPWriter) -> Step? {
         let context: DenialLog.Context = queue == nil ? .toplevel : .multi
-        let denial = rights.denial(of: command, at: lastCommand, in: queue?.database ?? database)
+        let denial =
+            rights.denial(of: command, at: lastCommand, in: queue?.database ?? database)
+            ?? (isOfReplica && CommandNeeds.all[lastCommand].changesRing ? Denial(.readOnly) : nil)
         guard case .session(.exec) = info.kind else {
             guard let denial else { return nil }
             queue?.isBroken = true

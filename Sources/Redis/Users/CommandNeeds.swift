@@ -15,6 +15,8 @@ final class CommandNeeds: Sendable {
     let databases: DatabaseRules.Use
     let isSort: Bool
     let isWrite: Bool
+    /// True if it changes the ring's settings, users or scripts, or holds all its clients.
+    let changesRing: Bool
 
     private init(_ page: CommandPage) {
         isFree = page.flags.contains("no_auth")
@@ -22,6 +24,7 @@ final class CommandNeeds: Sendable {
             ($0, $0.flags.contains("variable_flags") ? nil : KeyAccess(flags: $0.flags))
         }
         isWrite = page.flags.contains("write")
+        changesRing = ["config|set", "acl|setuser", "acl|deluser", "script|flush", "client|pause"].contains(page.name)
         databases = DatabaseRules.Use(page)
         isSort = page.keys.contains { $0.search == .patterns }
         channels =

@@ -37,10 +37,25 @@ extension RESPCommand {
         return Array(word.prefix(bytesMax)) + Array("... (\(word.count - bytesMax) more bytes)".utf8)
     }
 
+    private static func isSeparator(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "=") || byte <= 0x20 }
+
+    /// True for `requirepass`, `masterauth`, `tls-key-file-pass` and the like, also with their value in the same word.
+    private static func namesPassword(_ word: ArraySlice<UInt8>) -> Bool {
+        let name: ArraySlice<UInt8> = word.prefix(64).prefix { !isSeparator($0) }
+        return name.suffix(4).means("pass") || name.suffix(4).means("auth")
+    }
+
     private func isSecret(_ index: Int) -> Bool {
         if slice(0).means("auth") { return index > 0 }
         if slice(0).means("acl") { return index > 1 && slice(1).means("setuser") || index > 3 }
-        if slice(0).means("config") { return index > 2 && slice(index - 1).means("requirepass") }
+        if slice(0).means("migrate") { return index > 5 }
+        if slice(0).means("config") {
+            // A pair that is mistyped or out of step must not show its password either.
+            return index > 1
+                && (2...index).contains {
+                    Self.namesPassword(slice($0)) && ($0 < index || slice($0).contains(where: Self.isSeparator))
+                }
+        }
         return slice(0).means("hello") && index >= 2 && (slice(index - 1).means("auth") || slice(index - 2).means("auth"))
     }
 }
