@@ -33,6 +33,8 @@ package final class DataFolder {
                     "data folder \(path) belongs to node \(record.node), not \(node); "
                         + "give -id \(record.node) or another -data")
             }
+            if record.discardsData { try Self.removeData(in: path) }
+            record.discardsData = false
             // What was read may be in the system's memory only, if an earlier process could not sync it; and no older program
             // is to open the folder any more.
             try Self.write(record, path)
@@ -100,6 +102,22 @@ package final class DataFolder {
         next.ring = ring
         next.incarnation = 0
         try save(next)
+    }
+
+    /// Makes the folder that of a new node with the same id; durable when it returns. The next start removes the data.
+    package func discard() throws(DataFolderError) {
+        var next: DataFolderRecord = DataFolderRecord(node: node, disk: .random(), createdBy: createdBy)
+        next.discardsData = true
+        try save(next)
+    }
+
+    private static func removeData(in path: String) throws(DataFolderError) {
+        do throws(FileSystem.Failure) {
+            for name in ["db", "log", "secrets"] { try FileSystem.removeTree("\(path)/\(name)") }
+            try FileSystem.syncFolder(path)
+        } catch {
+            throw .cannotWrite(path, error)
+        }
     }
 
     private func save(_ next: DataFolderRecord) throws(DataFolderError) {

@@ -9,6 +9,7 @@ import TorcModel
 ///     ring 60303ae22b998861        (once known)
 ///     db0 single                   (in such a ring only)
 ///     sharding auto                (or always, or never; if the flag decided it)
+///     discard data                 (until the next start has removed it)
 ///     incarnation 3
 ///     created-by 0.1.0
 struct DataFolderRecord: Equatable, Sendable {
@@ -21,6 +22,8 @@ struct DataFolderRecord: Equatable, Sendable {
     var disk: DiskID
     var ring: RingID?
     var layout: DatabaseLayout = .sharded
+    /// True if the store and the secrets in the folder are of a ring that the node has given up.
+    var discardsData: Bool = false
     var incarnation: UInt64
     var createdBy: String
 
@@ -35,6 +38,7 @@ struct DataFolderRecord: Equatable, Sendable {
         if let ring { lines.append("ring \(Hex.padded(ring.rawValue))") }
         if layout == .single { lines.append("db0 single") }
         if let sharding = layout.sharding { lines.append("sharding \(sharding)") }
+        if discardsData { lines.append("discard data") }
         lines += ["incarnation \(incarnation)", "created-by \(createdBy)"]
         return Array(lines.map { $0 + "\n" }.joined().utf8)
     }
@@ -65,6 +69,7 @@ struct DataFolderRecord: Equatable, Sendable {
             }
             layout = named
         }
+        discardsData = values.removeValue(forKey: "discard") != nil
         guard let node = NodeID(try take("node")) else { throw .damaged("bad node") }
         guard let disk = UInt64(try take("disk"), radix: 16), disk != 0 else { throw .damaged("bad disk") }
         guard let incarnation = UInt64(try take("incarnation")) else { throw .damaged("bad incarnation") }

@@ -60,6 +60,17 @@ enum FileSystem {
 
     static func removeEmptyFolder(_ path: String) { rmdir(path) }
 
+    /// Removes a file, or a folder with all that is in it. A link to a folder stays, and that folder is emptied.
+    static func removeTree(_ path: String) throws(Failure) {
+        guard try kind(of: path) == .folder else {
+            guard unlink(path) == 0 || errno == ENOENT else { throw .last }
+            return
+        }
+        for name in try list(path) { try removeTree("\(path)/\(name)") }
+        try syncFolder(path)
+        removeEmptyFolder(path)
+    }
+
     /// The whole of a small file; nil when there is none.
     static func read(_ path: String, bytesMax: Int) throws(Failure) -> [UInt8]? {
         do { return try readAll(path, bytesMax: bytesMax) } catch {

@@ -40,6 +40,9 @@ package protocol NodeHost: Outbox {
     /// Gives the data folder another disk id, of `ring` and without a start, synced; what is in it stays.
     func replaceDisk(of ring: RingID) throws(StoreError)
 
+    /// Has the next start begin with an empty data folder, and join the ring at `address`.
+    func discardRing(toJoin address: NodeAddress) throws(StoreError)
+
     /// Computes the table of targets, at once or beside the node, and gives it to `RingNode.onTargets`. With many nodes that
     /// takes longer than clients should wait. Not asked again before that has been called.
     func computeTargets(of ring: Ring, _ rules: PlacementRules)

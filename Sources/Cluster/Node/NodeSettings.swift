@@ -8,6 +8,8 @@ package struct NodeSettings: Sendable {
     package var member: Member
     /// As others reach it.
     package var address: NodeAddress
+    /// False if the operator has given no id, so that a node which lost its data folder has a new one.
+    package var hasChosenID: Bool = true
     package var zone = ""
     package var weight: UInt16 = 1
     /// How many copies the ring keeps of each slot.

@@ -51,7 +51,7 @@ final class Connectivity {
     }
 
     var warnings: [String] {
-        if let isolation { return ["\(isolation.reason); start them, or check the network"] }
+        if let isolation { return ["\(isolation.reason); \(isolation.advice)"] }
         return brokenLinks.map { peer, relay in
             let route = relay.map { "their traffic goes through \($0)" } ?? "no other node relays their traffic"
             return "\(local.me) and \(peer) do not reach each other, and \(route); check the network between them"
@@ -79,6 +79,9 @@ final class Connectivity {
         if isolation != nil { setIsolation(hasLeft ? nil : isolation(without: peersToReach.filter(relays.isQuiet))) }
     }
 
+    /// The node stays cut off until it is restarted.
+    func onClaim(_ claim: Isolation.Claim) { setIsolation(Isolation(unheard: [], claim: claim)) }
+
     private var peersToReach: [NodeID] { local.ring.records.filter { $0.node != local.me && $0.status != .gone }.map(\.node) }
 
     private func isolation(without quiet: [NodeID]) -> Isolation? {
@@ -99,9 +102,10 @@ final class Connectivity {
     }
 
     private func setIsolation(_ new: Isolation?) {
+        guard isolation?.claim == nil else { return }
         let wasCutOff = isolation != nil
         coordinator.isolation = new
-        if let new, !wasCutOff { local.note(.warning(new.reason)) }
+        if let new, !wasCutOff { local.note(.warning(new.claim == nil ? new.reason : "\(new.reason); \(new.advice)")) }
         if new == nil, wasCutOff { local.note(.info("this node reaches a majority again")) }
         if new != nil { coordinator.giveUpUnreachable() }
     }

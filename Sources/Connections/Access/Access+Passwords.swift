@@ -15,7 +15,9 @@ extension Access {
         guard hasPasswords, user?.needsPassword != false else { return take(admit(Login(user: name, proof: nil), connection)) }
         let (digest, work) = (Crypto.sha256(password), Work(clients.loop))
         // Like a password that cannot be hashed now: the client may try again.
-        guard let fingerprint = try? fingerprint(of: digest, name, user) else { return take(Denial(.tooManyLogins)) }
+        guard let fingerprint = try? fingerprint(of: digest, name, user?.passwords ?? []) else {
+            return take(Denial(.tooManyLogins))
+        }
         let new = LoginQueue.Try(
             fingerprint: fingerprint,
             hash: { work.run({ ScryptHasher().verdict(on: digest, of: user) }, done: $0) },
@@ -33,6 +35,26 @@ extension Access {
             })
         tries[place] = new
         queue.add(new, source: connection.remoteAddress?.networkHash ?? 0, user: name)
+        wake()
+    }
+
+    /// Checks a password against those of all administrators, under the same limits as a login.
+    package func checkAdministrator(_ password: [UInt8], from address: SocketAddress?, _ take: @escaping (Bool) -> Void) {
+        let (users, digest, work): ([User], [UInt8], Work) = (book.administrators, Crypto.sha256(password), Work(clients.loop))
+        // No user has such a name.
+        let name: [UInt8] = Array("all administrators".utf8)
+        guard let fingerprint = try? fingerprint(of: digest, name, users.flatMap(\.passwords)) else { return take(false) }
+        let new: LoginQueue.Try = LoginQueue.Try(
+            fingerprint: fingerprint,
+            hash: {
+                work.run(
+                    { users.lazy.map { ScryptHasher().verdict(on: digest, of: $0) }.first { $0 != .wrong } ?? .wrong }, done: $0)
+            },
+            take: { [unowned self] verdict in
+                guard case .right(let proof) = verdict else { return take(false) }
+                take(book.administrators.contains { $0.admits(proof) })
+            })
+        queue.add(new, source: address?.networkHash ?? 0, user: name)
         wake()
     }
 
@@ -61,9 +83,9 @@ extension Access {
     }
 
     /// Includes the user's password hashes, so that changing them invalidates the cached verdicts.
-    private func fingerprint(of digest: [UInt8], _ name: [UInt8], _ user: User?) throws(CryptoError) -> [UInt8] {
+    private func fingerprint(of digest: [UInt8], _ name: [UInt8], _ passwords: [PasswordHash]) throws(CryptoError) -> [UInt8] {
         var writer = ByteWriter()
-        for part in [digest, name] + (user?.passwords ?? []).map({ $0.salt + $0.hash }) { writer.write(part) }
+        for part in [digest, name] + passwords.map({ $0.salt + $0.hash }) { writer.write(part) }
         return try Crypto.hmac(writer.bytes, key: fingerprintKey)
     }
 }

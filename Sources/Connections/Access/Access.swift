@@ -19,6 +19,8 @@ package final class Access {
     /// True if users have ever been configured.
     package private(set) var hasUsers = false
     private(set) var hasPasswords = false
+    /// True if nobody can administer the ring without a password.
+    package private(set) var isProtected: Bool = false
     /// Whether a default user without a password is for clients on this machine only, as in Redis's protected mode.
     package var isForLoopbackWhileOpen = false
     /// True in a standby ring, where no user may write. Connections that wait for a write, such as BLPOP, are closed.
@@ -117,6 +119,7 @@ package final class Access {
     package func follow(_ new: UserBook?, isKnown: Bool, isLate: Bool) {
         book = new ?? UserBook(tokenKey: book.tokenKey)
         (self.isKnown, hasUsers, hasPasswords) = (isKnown, new != nil, book.hasPasswords)
+        isProtected = book.administrators.allSatisfy(\.needsPassword)
         reviewAll(isLate: isLate)
         if isKnown { release() }
         onChange()

@@ -14,6 +14,7 @@ extension Coordinator {
     package func submitInPlace(
         _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
     ) -> Int {
+        guard isolation?.claim == nil else { return refuseAll(requests, token: token, hear) }
         var reads: ReadGroup?
         var mayWait = isAnyWaiting
         var count = 0
@@ -36,6 +37,17 @@ extension Coordinator {
         }
         if let reads { service.inPlaceReads.awaitConfirmation(of: reads) }
         return count
+    }
+
+    @inline(never)
+    private func refuseAll(
+        _ requests: UnsafeBufferPointer<RequestView>, token: UInt64, _ hear: (RequestView, Reception) -> Bool
+    ) -> Int {
+        for (index, request) in requests.enumerated() {
+            outcomes.append((token + UInt64(index), .unavailable(isolation?.reason ?? Outcome.cutOff)))
+            guard hear(request, .underWay) else { return index + 1 }
+        }
+        return requests.count
     }
 
     /// Whether a new request may have to wait behind an earlier one.

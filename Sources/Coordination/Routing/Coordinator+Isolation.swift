@@ -4,6 +4,7 @@ import TorcModel
 extension Coordinator {
     /// Why a request cannot be served, or nil if it is worth trying.
     func cutOffReason(for slot: Slot, needsMajority: Bool) -> String? {
+        if isolation?.claim != nil { return isolation?.reason }
         guard let isolation, needsMajority, replicator.configuration(of: slot).map(isolation.leavesMajority) != true
         else { return nil }
         guard let absence = replicator.reporter.absence(in: replicator.shard(of: slot)) else { return isolation.reason }

@@ -58,6 +58,9 @@ package struct Keyring: Equatable, Sendable {
         }
     }
 
+    /// The orders that lead from no secret to the current one alone.
+    package var ordersFromPlain: [SecretOrder] { [.add(current)] + Keyring(current).ordersToCatchUp }
+
     /// The orders that lead to this keyring from any earlier step of the same change.
     package var ordersToCatchUp: [SecretOrder] {
         let use: [SecretOrder] = current.isPlain ? [] : [.use(fingerprint: current.fingerprint)]

@@ -8,6 +8,8 @@ package enum RingNote: String, Sendable {
     case standby, batch
     /// The latest flushes and swaps of databases.
     case flushes
+    /// The secret that the ring made when it got a password. A later change of the secret leaves it as it is.
+    case secret
 
     package static var slot: Slot { RingHistory.slot }
 

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcModel
 
 /// All users of a ring.
 ///
@@ -26,6 +27,11 @@ package struct UserBook: Sendable {
 
     /// Whether a new connection is the default user's without a word.
     package var isOpen: Bool { self[User.defaultName]?.admits(nil) == true }
+    /// The enabled users who may change users, and so can give themselves any permission.
+    package var administrators: [User] {
+        let change: RESPCommand = RESPCommand(["acl", "setuser", "default"].map { Array($0.utf8) })
+        return all.filter { $0.isOn && $0.rights?.denial(of: change, in: .zero) == nil }
+    }
     package var hasPasswords: Bool { users.values.contains { !$0.passwords.isEmpty } }
 
     // MARK: Changes

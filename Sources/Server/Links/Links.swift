@@ -307,7 +307,8 @@ extension Links: PeerLinkOwner {
     func link(_ link: PeerLink, received hello: Hello) {
         arriving[ObjectIdentifier(link)] = nil
         guard trust.keyring.accepts(link.secret) else { return link.abandon() }
-        var welcome = owner.judge(hello)
+        let isAdmitted: Bool = !link.secret.isPlain || owner.admitsPlainLink(with: hello.record)
+        var welcome = isAdmitted ? owner.judge(hello) : .refused(reason: LinkKeys.secretNeeded, isFinal: false)
         if case .accepted = welcome, let existing = open[hello.record.node],
             !mayReplace(existing, by: hello)
         {
@@ -342,6 +343,9 @@ extension Links: PeerLinkOwner {
         let dialer = dialer(of: link)
         switch welcome {
         case .accepted(let ring, _, let record):
+            guard !link.secret.isPlain || owner.admitsPlainLink(with: record) else {
+                return link.close(fault: "it has no secret, and is no member")
+            }
             if let objection = owner.objection(to: ring, of: record) {
                 return link.close(fault: objection)
             }
@@ -353,13 +357,14 @@ extension Links: PeerLinkOwner {
             link.open(with: record)
             install(link, with: record, isGateway: false)
         case .refused(let reason, let isFinal, let respondent):
+            let isEnrolling: Bool = reason == LinkKeys.secretNeeded && link.stream.remoteAddress.map(owner.secretDemanded) == true
             link.abandon()
             if reason == LinkKeys.secretNeeded { dialer?.triesOtherSecret.toggle() }
             let isConnected = KnownRefusal(reason) == .alreadyConnected
             if isConnected { dialer?.wasReached = true }
             if let dialer { refused(dialer, respondent, because: reason) }
             // Who has no ring has nothing to refuse with: the node says itself what it waits for.
-            if let respondent, respondent.stand != .inRing { return }
+            if isEnrolling || respondent.map({ $0.stand != .inRing }) == true { return }
             // The same again is not said again, but for what may end the node: the first may have come too early.
             // That of another protocol shows in STATUS for as long as it is repeated.
             guard !isConnected, isFinal || OtherProtocol(ofRefusal: reason) != nil || dialer?.lastComplaint != reason else {
@@ -434,6 +439,9 @@ extension Links: PeerLinkOwner {
             return seedEnded(dialer)
         }
         dialer.fail(now: now)
+        if let node = dialer.intended, reason.isOfTLS, let address = book.first(of: dialer.address) {
+            owner.secretMissing(of: node, at: address)
+        }
         book.forget(dialer.address)
         complain(dialer, words)
         if let node = dialer.intended, dialer.allRefused, open[node] == nil {
@@ -446,6 +454,11 @@ extension CloseReason {
     fileprivate var isReset: Bool {
         guard case .failed(let error) = self else { return false }
         return error.isConnectionReset
+    }
+
+    fileprivate var isOfTLS: Bool {
+        guard case .failed(let error) = self else { return false }
+        return error.isOfTLS
     }
 
     /// The machine is there and nothing listens on the port.

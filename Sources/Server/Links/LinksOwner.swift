@@ -2,6 +2,7 @@ import TorcBase
 import TorcCluster
 import TorcConnections
 import TorcModel
+import TorcUV
 import TorcWire
 
 /// What the node decides for its links, and what it hears from them.
@@ -11,6 +12,12 @@ protocol LinksOwner: AnyObject {
     var ownID: NodeID { get }
     func hello(to node: NodeID?) -> Hello
     func judge(_ hello: Hello) -> Welcome
+    func admitsPlainLink(with record: RingRecord) -> Bool
+    /// The node at `address` wants a secret, and this one has dialled without.
+    /// - Returns: true if the owner takes care of that.
+    func secretDemanded(at address: SocketAddress) -> Bool
+    /// The node at a member's address lacks this one's secret.
+    func secretMissing(of node: NodeID, at address: SocketAddress)
     /// Nil: go on. Else why not.
     func objection(to ring: RingID, of record: RingRecord) -> String?
     func linkOpened(with record: RingRecord, isGateway: Bool)

@@ -16,6 +16,8 @@ final class Acceptor {
     let clientGate: HandshakeGate, peerGate: HandshakeGate
     let onPeer: (Stream, [UInt8], RingSecret) -> Void
     let onKnown: (Stream, [UInt8], ProtocolKind) -> Void
+    /// Nil if the port serves no nodes.
+    var onEnrolment: ((EnrolmentChannel) -> Void)?
     private let listeners: [Listener]
     /// How many clients may still come.
     private let clientsToCome: () -> Int
@@ -58,6 +60,12 @@ final class Acceptor {
         let number = remember(stream)
         stream.onClose = { [unowned self] _ in forget(number) }
         stream.shutdownAfterWrites()
+    }
+
+    /// The connection has proved nothing, so it counts as silent until it closes.
+    func enrol(_ stream: Stream) {
+        let number: UInt64 = remember(stream)
+        onEnrolment?(EnrolmentChannel(stream) { [unowned self] in forget(number) })
     }
 
     func forget(_ number: UInt64) { undecided[number] = nil }

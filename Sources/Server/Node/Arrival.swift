@@ -8,10 +8,11 @@ import TorcWire
 ///
 ///     plain ─┬─ 0x16 ───────▶ handshake with the certificate ──▶ first bytes inside ──▶ a client
 ///            ├─ 0xF5 0x16 ──▶ handshake with the secret ──────────────────────────────▶ a peer
+///            ├─ 0xF5 0xFF ──▶ handshake with a public key ────────────────────────────▶ an enrolment
 ///            ├─ 0xF5 ───────▶ a peer, if the keyring accepts those without a secret
 ///            └─ other ──────▶ a client
 ///
-/// Invariant: nothing that a would-be peer says is parsed before it has proved an accepted secret.
+/// Invariant: nothing but an `EnrolmentRequest` of a would-be peer is parsed before it has proved an accepted secret.
 final class Arrival {
     private static let decisionTime = Duration.seconds(10)
     /// Includes the wait at the gate, which thousands may reach at once.
@@ -77,6 +78,7 @@ final class Arrival {
     private func meetPeer() {
         stream.readsAfterBreak = false
         guard first.count >= LinkKeys.opening.count else { return }
+        if first.starts(with: EnrolmentChannel.opening), acceptor.onEnrolment != nil { return meetNewcomer() }
         let keys = acceptor.trust.keys
         guard first.starts(with: LinkKeys.opening) else {
             if keys.keyring.accepts(.plain) { return admitPeer(.plain) }
@@ -90,6 +92,14 @@ final class Arrival {
         }
         shakeHands(first.dropFirst(), context, .peer, acceptor.peerGate) { [self] session in
             if let secret = keys.secret(of: session) { admitPeer(secret) } else { stream.close() }
+        }
+    }
+
+    private func meetNewcomer() {
+        guard let context = try? TLSContext.server(sharedKeys: [EnrolmentChannel.key]) else { return stream.close() }
+        shakeHands(first.dropFirst(EnrolmentChannel.prefix.count), context, .peer, acceptor.clientGate) { [self] _ in
+            end()
+            acceptor.enrol(stream)
         }
     }
 

@@ -51,6 +51,11 @@ extension TorcNode: NodeHost {
         }
     }
 
+    func discardRing(toJoin address: NodeAddress) throws(StoreError) {
+        do throws(DataFolderError) { try identity.folder?.discard() } catch { throw StoreError(error.message) }
+        nextSeed = address
+    }
+
     func computeTargets(of ring: Ring, _ rules: PlacementRules) {
         // It keeps the node until it is done, at the latest where the loop closes: once there is a weak reference to an object,
         // each count of its references takes a detour, and those to the node are counted with every request.

@@ -20,6 +20,12 @@ extension TorcNode: LinksOwner {
         return ringNode.judge(hello)
     }
 
+    func admitsPlainLink(with record: RingRecord) -> Bool { automaticSecret.admitsPlainLink(with: record) }
+
+    func secretDemanded(at address: SocketAddress) -> Bool { enroller.enrol(at: address) }
+
+    func secretMissing(of node: NodeID, at address: SocketAddress) { enroller.claim(node, at: address) }
+
     func objection(to ring: RingID, of record: RingRecord) -> String? {
         ringNode.objection(to: ring, of: record)
     }

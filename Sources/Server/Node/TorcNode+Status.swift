@@ -41,6 +41,10 @@ extension TorcNode: NodeDesk {
         report.summary =
             RingSummary(report.nodes, redundancy: redundancy, fullNodes: refusing, observer: isViewLimited ? ownID : nil).text
         report.redundancy.failuresTolerated = redundancy.failuresTolerated
+        if let claim = ringNode.isolation?.claim {
+            report.summary =
+                "\(ownID) serves no keys: it has founded a ring of its own, but \(claim.text). Either \(claim.advice)."
+        }
     }
 
     private func rows(_ statuses: [NodeID: NodeStatus]) -> [StatusReport.Node] {

@@ -28,7 +28,8 @@ extension TorcNode {
     func receivePacket(_ bytes: [UInt8], from sender: SocketAddress) {
         _ = now
         guard trust.keys.server != nil, PacketSeal.isSealed(bytes) else {
-            return trust.keyring.accepts(.plain) ? ringNode.onPacket(bytes) : trust.count(.packet)
+            let isAdmitted: Bool = trust.keyring.accepts(.plain) && automaticSecret.admitsPlainPackets
+            return isAdmitted ? ringNode.onPacket(bytes) : trust.count(.packet)
         }
         let verdict: PacketSeal.Verdict
         do { verdict = try seal.open(bytes, with: trust.keyring) } catch { return dropPacket(error) }

@@ -46,7 +46,10 @@ final class TorcNode {
     private(set) lazy var insights: Insights = Insights(self)
     private(set) lazy var topology: SentinelTopology = SentinelTopology(
         of: self, names: options.sentinel.names, downAfter: options.failoverAfter)
-    private(set) lazy var secretDesk = SecretDesk(self)
+    private lazy var rotation: SecretRotation = SecretRotation(self)
+    private(set) lazy var secretDesk = SecretDesk(self, rotation: rotation)
+    private(set) lazy var automaticSecret: AutomaticSecret = AutomaticSecret(self, rotation: rotation)
+    private(set) lazy var enroller: Enroller = Enroller(self)
     /// Not made without a secret, so that OpenSSL is not set up.
     lazy var seal = PacketSeal(ownAddress: address.description)
     private lazy var ticker = Timer(loop) { [unowned self] in onTick() }
@@ -60,6 +63,8 @@ final class TorcNode {
     var latestLeaders: (text: [UInt8], madeAt: Instant)?
     /// Whether a plan is being computed.
     var isPlanning = false
+    /// Where the next start in this process is to join, after this one has discarded its ring.
+    var nextSeed: NodeAddress?
     var protectionTold = ""
     var signals: [Signal] = []
     /// The connections that were open when the node was cut off; nil while it is not.
@@ -103,11 +108,14 @@ final class TorcNode {
     }
 
     private func makeAcceptor() -> Acceptor {
-        Acceptor(
+        let desk: EnrolmentDesk = EnrolmentDesk(self, startedAt: TurnClock.read(loop))
+        let acceptor: Acceptor = Acceptor(
             loop, sockets.listeners + readOnlyListeners, log: log, trust: trust, silentMin: descriptors.doorMax,
             clientsToCome: { [unowned self] in clients.clientsMax - clients.count },
             onPeer: { [unowned self] in links.accept($0, firstBytes: $1, secret: $2) },
             onKnown: { [unowned self] in take($0, $1, $2) })
+        acceptor.onEnrolment = desk.serve
+        return acceptor
     }
 
     private func makeRingNode() -> RingNode {
@@ -119,6 +127,7 @@ final class TorcNode {
 
     private var settings: NodeSettings {
         var settings = NodeSettings(member: identity.member, address: address)
+        settings.hasChosenID = options.id != nil
         settings.zone = options.zone
         settings.weight = UInt16(options.weight)
         if options.role == .reader { settings.becomeReader(lagMax: options.maxLag) }
@@ -213,6 +222,7 @@ final class TorcNode {
         links.onTick(ringNode.ticks)
         followIsolation()
         secretDesk.onTick()
+        automaticSecret.onTick()
         activity.onTick(now: now) { activityCounters }
         trust.certificates?.onTick()
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }

@@ -31,7 +31,7 @@ extension Startup {
     /// - Parameter folder: locked by this process.
     func loadSecrets(from folder: String) throws(StartError) {
         try trust.loadSecrets(from: folder)
-        guard trust.secrets.state.source == .folder else { return }
+        guard trust.secrets.state.source == .folder, options.secretFile != nil else { return }
         log.warning("uses the secret that torc secret change left in the data folder: put that one alone into -secret-file")
     }
 

@@ -97,6 +97,10 @@ struct Startup {
         node.clients.access.onChange = { [unowned node] in node.tellProtection() }
         let code = node.run()
         if options.role == .gateway { next.join = gatewaySeeds(after: node) }
+        if let seed = node.nextSeed {
+            next.join = [seed.description] + options.join
+            trust.forgetChanges()
+        }
         node.links.close()
         node.clients.closeAll()
         // Streams that nobody has taken over yet tell the node that they close.

@@ -11,7 +11,8 @@ struct Protection {
     /// Whether another machine can get at the data without proving anything.
     var isExposed: Bool {
         let admitsAnyClient = isOpen == true && options.insecure && !(options.tlsOnly && options.tlsAuthority != nil)
-        return !isLoopback && (keyring.accepts(.plain) || admitsAnyClient)
+        let admitsAnyNode = keyring.accepts(.plain) && (isOpen != false || options.secretFile != nil)
+        return !isLoopback && (admitsAnyNode || admitsAnyClient)
     }
 
     var line: String {
@@ -22,7 +23,10 @@ struct Protection {
         guard keyring.accepts(.plain) else {
             return "nodes need the secret \(keyring.secrets.map(\.fingerprint).joined(separator: " or "))"
         }
-        return "nodes need NO secret" + (isOpen == false ? ", so whoever joins as one gets around the passwords" : "")
+        guard isOpen == false else { return "nodes need NO secret" }
+        return options.secretFile == nil
+            ? "new nodes need an administrator's password"
+            : "nodes need NO secret, so whoever joins as one gets around the passwords"
     }
 
     private var clients: String {

@@ -15,10 +15,7 @@ final class SecretDesk {
     private var waiting: [UInt64: (peer: NodeID, token: UInt64, deadline: Instant)] = [:]
     private var lastNumber: UInt64 = 0
 
-    init(_ node: TorcNode) {
-        self.node = node
-        rotation = SecretRotation(node)
-    }
+    init(_ node: TorcNode, rotation: SecretRotation) { (self.node, self.rotation) = (node, rotation) }
 
     func perform(_ text: String, at id: String, token: UInt64) {
         guard text.utf8.count <= SecretMessage.textBytesMax, let peer = NodeID(id), let order = SecretOrder(text) else {

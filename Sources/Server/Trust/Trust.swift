@@ -8,12 +8,13 @@ final class Trust {
 
     private(set) var secrets: KeyringStore
     private(set) var keys: LinkKeys
+    private let configured: LinkKeys
     var certificates: Certificates?
     private var rejections: [Rejection: (count: UInt64, lines: Complaints)] = [:]
 
     init(_ keys: LinkKeys = LinkKeys()) {
         secrets = KeyringStore(configured: keys.keyring)
-        self.keys = keys
+        (self.keys, configured) = (keys, keys)
     }
 
     var keyring: Keyring { keys.keyring }
@@ -37,6 +38,13 @@ final class Trust {
         keys = nextKeys
         return true
     }
+
+    func follow(_ orders: [SecretOrder]) throws(Keyring.Refusal) {
+        for order in orders { _ = try follow(order) }
+    }
+
+    /// Goes back to the secrets of the configuration, for a node that has discarded its ring.
+    func forgetChanges() { (secrets, keys) = (KeyringStore(configured: configured.keyring), configured) }
 
     func count(_ kind: Rejection) { rejections[kind, default: (0, Complaints())].count += 1 }
 

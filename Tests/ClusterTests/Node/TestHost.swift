@@ -116,6 +116,8 @@ final class TestHost: NodeHost, Replies {
 
     func nodeEnded(code: Int32) { exitCode = code }
 
+    func discardRing(toJoin address: NodeAddress) { remembered = nil }
+
     func replaceDisk(of ring: RingID) throws(StoreError) { remembered = (ring, 0) }
 
     func remember(ring: RingID, incarnation: UInt64) throws(StoreError) {

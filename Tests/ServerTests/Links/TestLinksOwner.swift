@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcUV
 import TorcWire
 
 @testable import TorcConnections
@@ -15,6 +16,10 @@ final class TestLinksOwner: LinksOwner {
     var messages: Int { received.count }
     private(set) var partialFrames: [Int] = []
     private(set) var sending = 0
+
+    func admitsPlainLink(with record: RingRecord) -> Bool { true }
+    func secretDemanded(at address: SocketAddress) -> Bool { false }
+    func secretMissing(of node: NodeID, at address: SocketAddress) {}
 
     static func id(_ text: String) -> NodeID {
         guard let id = NodeID(text) else { preconditionFailure(text) }

@@ -21,6 +21,7 @@ extension RingNode {
                 reason: isItself ? KnownRefusal.itself.rawValue : "it is a gateway: -join a node of the ring", isFinal: false)
         }
         guard !hello.isGateway else { return judge(gateway: hello) }
+        onClaim(hello, mayFollow: true)
         let welcome = decide(on: hello)
         guard case .refused(let reason, let isFinal, _) = welcome else { return welcome }
         return .refused(reason: reason, isFinal: isFinal, respondent: respondent(to: hello))
@@ -38,6 +39,7 @@ extension RingNode {
 
     private func decide(on hello: Hello) -> Welcome {
         guard hello.purpose != .look else { return .refused(reason: "it is here", isFinal: false) }
+        if let isolation, isolation.claim != nil { return .refused(reason: isolation.reason, isFinal: false) }
         if let answer = diskGuard.refusal(ofRival: hello) { return answer }
         let welcome = judgeOnly(hello)
         if case .accepted = welcome { diskGuard.onAccepted(hello) }

@@ -230,6 +230,9 @@ extension SimulatedNode: NodeHost {
         renewDisk()
     }
 
+    /// No simulated node founds a second ring.
+    package func discardRing(toJoin address: NodeAddress) { world.fail(.exit, "\(self) discards its ring") }
+
     package func nodeIsReady(activeNodes: Int) {
         world.note("\(self) is ready in a ring of \(activeNodes)", node: number)
     }
