@@ -14,14 +14,14 @@ final class DiskTuningTests: XCTestCase {
             let tuning = tuning(diskMiB: UInt64(disk), memoryMiB: memory)
             XCTAssertEqual(tuning.behindBytesMax, limit << 20, "disk \(disk), memory \(memory)")
             XCTAssertLessThanOrEqual(tuning.copyBehindBytesMax, tuning.behindBytesMax / 2)
-            XCTAssertFalse(tuning.rocks.isPatient, "writers would wait for a thread of low priority")
+            XCTAssertFalse(tuning.pausesForBursts, "writers would wait for a thread that pauses")
         }
     }
 
     func test_largeDiskAndMemory_keepTheDefaults() {
         let tuning = tuning(diskMiB: 8_192, memoryMiB: 4_096)
         XCTAssertEqual(tuning.behindBytesMax, DiskTuning().behindBytesMax)
-        XCTAssertTrue(tuning.rocks.isPatient)
+        XCTAssertTrue(tuning.pausesForBursts)
     }
 
     func test_segmentGrowth_staysWithinAPartOfTheDisk() {

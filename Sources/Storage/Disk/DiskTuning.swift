@@ -38,6 +38,8 @@ struct DiskTuning: Sendable {
     var findingBytesMax: Int = 4 << 20
     /// From so many on copies wait: fewer than `waitingBytesMax`, so that no copy makes the loop write.
     var copyBehindBytesMax = 48 << 20
+    /// Whether the write-back leaves the disk to a burst of writes (`BurstWatch`).
+    private(set) var pausesForBursts: Bool = true
     /// What is read at a time ahead of who goes through a slot that is not whole.
     var stretchBytes = 4 << 20
     /// What the table may take, as far as what is not in the database yet lets it.
@@ -80,10 +82,10 @@ extension DiskTuning {
         limitUnreadLog(to: bytes / 4)
     }
 
-    /// Makes writers wait for the write-back sooner, which therefore must not wait for idle processors.
+    /// Makes writers wait for the write-back sooner, which therefore must not pause.
     private mutating func limitUnreadLog(to bytes: Int) {
         guard bytes < behindBytesMax else { return }
-        rocks.isPatient = false
+        pausesForBursts = false
         behindSlackBytes = behindSlackBytes ?? behindBytesMax / 4
         behindBytesMax = min(behindBytesMax, max(bytes, 4 * writeBackBytes))
         copyBehindBytesMax = min(copyBehindBytesMax, behindBytesMax / 2)

@@ -19,8 +19,6 @@ struct RocksTuning: Sendable {
     var mergedBytesMax: Int = (1 << 30) / 3
     /// When what deletes left behind is merged away.
     var tidying = Tidier.Patience()
-    /// Whether flushes, merges and the write-back yield the processor to all other threads.
-    var isPatient: Bool = true
 
     /// A checkpoint with this much data becomes a table file at once. Smaller ones would make too many files.
     var ingestedBytesMin: Int { writeBufferBytes / 4 }

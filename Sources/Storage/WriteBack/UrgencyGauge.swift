@@ -12,7 +12,7 @@ struct UrgencyGauge {
     init(_ tuning: DiskTuning) {
         nearLimitBytes = max(tuning.behindBytesMax / 2, tuning.behindBytesMax - tuning.checkpointBytes)
         farBehindBytes = tuning.behindBytesMax / 2
-        burst = tuning.rocks.isPatient ? BurstWatch(tuning) : nil
+        burst = tuning.pausesForBursts ? BurstWatch(tuning) : nil
     }
 
     /// For a table that has overflowed: its leader stops admitting writes before a pause would end.

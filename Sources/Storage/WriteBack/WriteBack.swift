@@ -117,7 +117,7 @@ final class WriteBack: Sendable {
         _ database: RocksDatabase, after delay: Duration, noteRemovals: @escaping @Sendable (Int) -> Void,
         onRead: @escaping @Sendable (Int) -> Void, onFailure: @escaping @Sendable (StorageFailure) -> Void
     ) -> StoreError? {
-        thread.start(isPatient: tuning.rocks.isPatient) { [self] in
+        thread.start { [self] in
             hold(database, for: delay)
             let last = stored
             var work = WriteBackWork(

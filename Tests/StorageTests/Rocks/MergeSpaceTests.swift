@@ -6,7 +6,7 @@ import XCTest
 /// No merge writes more than the room that is kept for it.
 final class MergeSpaceTests: XCTestCase {
     /// The proportions of a node's settings. Level 2 is full at 1,280 KiB.
-    private static let tuning = RocksTuning(tableBytes: 32 << 10, mergedBytesMax: 170 << 10, isPatient: false)
+    private static let tuning = RocksTuning(tableBytes: 32 << 10, mergedBytesMax: 170 << 10)
     private static let count = 1_024
     private static let valueBytes = 2 << 10
 
