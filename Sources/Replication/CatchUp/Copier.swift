@@ -16,7 +16,7 @@ package final class Copier: ReplicationPart {
     private var waitingAsMember: RiskQueue = RiskQueue()
     private var waitingAsLearner: RiskQueue = RiskQueue()
     private var learnerBatches: Batches
-    private var parked: [(supply: Supply, source: Member, until: Instant)] = []
+    var parked: [ParkedSupply] = []
     private var lastFetchNumber: UInt64 = 0
 
     init(_ settings: ReplicatorSettings) {
@@ -263,52 +263,5 @@ package final class Copier: ReplicationPart {
     private func fetchMore(of replica: Replica, from source: Member) {
         fetch(
             .log(heldEpoch: replica.epoch, position: replica.log.position), of: replica, from: source)
-    }
-}
-
-/// Paces a long copy to the receiver's disk. An answer is parked while the store is behind, or is loading the entries that the
-/// answer changes. That delays the next fetch, but not the loop or its clients.
-///
-/// Invariants:
-/// - Answers are parked only in the middle of a copy. Nothing else changes the shard then, so parking equals a late arrival.
-/// - No answer is parked for longer than `parkingMax` plus a tick, so the copy advances under any load and neither side times
-///   out.
-extension Copier {
-    private var parkingMax: Duration { settings.pullTimeout / 10 }
-    var hasParked: Bool { !parked.isEmpty }
-
-    /// - Returns: false if the answer must be applied now.
-    private func park(_ supply: Supply, for replica: Replica, _ pull: Pull) -> Bool {
-        guard case .copying(let cursor?, _) = pull.phase, replica.holding == .partial else { return false }
-        if case .log(_, let entries, let commit, _) = supply.content {
-            var keys: [Slot: [[UInt8]]] = [:]
-            for entry in entries where entry.version <= commit {
-                entry.forEachKey(of: replica.shard) { name, slot in
-                    let key: [UInt8] = Array(name)
-                    if !cursor.lexicographicallyPrecedes(replica.path(of: key, in: slot)) { keys[slot, default: []].append(key) }
-                }
-            }
-            for (slot, keys) in keys.sorted(by: { $0.key < $1.key }) { store.prepare(keys, in: slot) }
-        }
-        guard waitsForStore(supply) else { return false }
-        parked.append((supply, pull.source, now + parkingMax))
-        return true
-    }
-
-    /// Once a turn.
-    func resumeParked() {
-        while let index = parked.firstIndex(where: { now >= $0.until || !waitsForStore($0.supply) }) {
-            let (supply, source, _): (Supply, Member, Instant) = parked.remove(at: index)
-            onSupply(supply, from: source, mayPark: false)
-        }
-    }
-
-    private func waitsForStore(_ supply: Supply) -> Bool {
-        switch supply.content {
-        case .log: store.isPreparing(where: replica(supply.shard).holds)
-        case .chunk: store.isBehind
-        case .difference(let difference): !difference.entries.isEmpty && store.isBehind
-        case .later, .refused, .copyNeeded, .differs, .equalSlots: false
-        }
     }
 }
