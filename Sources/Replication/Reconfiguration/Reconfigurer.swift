@@ -211,7 +211,7 @@ package final class Reconfigurer: ReplicationPart {
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
         if next.count < replica.memberCount, !wereHeard(next, since: since) {
             unconfirmed.insert(replica.shard)
-        } else if isSettled(next, replica, leadership), merger.areDonorsReady(for: leadership) {
+        } else if isSettled(next, replica, leadership), merger.areDonorsReady(for: leadership, closedFor: now.since(since)) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
         }
         guard now.since(since) > settings.closingTimeout else { return }

@@ -89,13 +89,16 @@ final class Merger: ReplicationPart {
         return parts.dropFirst().map { replica($0.shard) }
     }
 
-    /// False while the shard is closing for a union that some member could not accept yet.
-    func areDonorsReady(for leadership: Leadership) -> Bool {
-        guard let donors = donors(of: leadership), case let receiver = leadership.replica else { return true }
-        return donors.allSatisfy { donor in
-            donor.configuration?.receiver == SlotEpoch(slot: receiver.firstSlot, epoch: receiver.epoch) && donor.isComplete
-                && donor.leadership?.flows.allSatisfy { !$0.isMember || $0.isDeclared } == true
+    /// False while the shard is closing for a union that too few members could accept yet. A member that is left out has to compare its copy
+    /// afterwards, so all are awaited at first.
+    func areDonorsReady(for leadership: Leadership, closedFor time: Duration) -> Bool {
+        guard let donors = donors(of: leadership), let configuration = leadership.replica.configuration else { return true }
+        let receiver: SlotEpoch = SlotEpoch(slot: leadership.replica.firstSlot, epoch: configuration.epoch)
+        guard donors.allSatisfy({ $0.configuration?.receiver == receiver && $0.isComplete }) else { return false }
+        let readyCount: Int = configuration.members.count { member in
+            member == me || donors.allSatisfy { $0.leadership?.isDeclared(member) == true }
         }
+        return readyCount >= (time < settings.closingTimeout / 4 ? configuration.members.count : configuration.majority)
     }
 
     /// The value to propose once `areDonorsReady`; nil if the shard is closing for another reason.

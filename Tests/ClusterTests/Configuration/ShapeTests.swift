@@ -186,6 +186,23 @@ final class ShapeTests: XCTestCase {
         XCTAssertEqual(run("mget {db1}a {db2}b {db2}c"), "*3 2 $-1 2")
     }
 
+    func test_merge_withAMemberThatFallsSilent_failsNoWriteAndTakesUnderASecond() throws {
+        run("mset {db1}a 1 {db2}b 1")
+        grow()
+        var leader: TestHost?
+        onAccept(where: { $0.receiver != nil }, during: dismissNewNodes) { leader = $0 }
+        let proposer = try XCTUnwrap(leader)
+        let silent = try XCTUnwrap(running.first { $0 !== proposer })
+        ring.nodes.isSilenced = { $0 === silent }
+        let start = ring.nodes.now
+        XCTAssertEqual(DatabaseRing.text(of: ring.ask(transaction("incr {db1}a; incr {db2}b"), to: proposer)), ":2 :2")
+        XCTAssertLessThan(ring.nodes.now.since(start), .seconds(1))
+        ring.nodes.isSilenced = { _ in false }
+        ring.nodes.closeLinks(of: silent)
+        settle(at: 1)
+        XCTAssertEqual(run("mget {db1}a {db2}b"), "*2 2 2")
+    }
+
     func test_donor_whoseLeaderDiesBeforeTheUnion_servesAgain() throws {
         run("mset {db1}a 1 {db2}b 1")
         grow()
