@@ -5,7 +5,7 @@ import TorcUV
 
 /// A client's connection. It decides when to read, write and close; its `Conversation` handles the protocol.
 ///
-///     serving ── too many requests open, or too many answers wait ──▶ paused
+///     serving ── too many requests open or answers waiting, or `Intake` is full ──▶ paused
 ///        │    ◀──────── half of them answered, and room for more ─────────┘
 ///        │ ── the conversation is blocked ──▶ waiting
 ///        │    ◀──────── it is not any more ──────┘
@@ -64,6 +64,7 @@ package final class ClientConnection {
     private var writesEnded = 0
     /// Whether `Clients` will call `look`.
     private var isWatched = false
+    var intake: IntakeState = IntakeState()
 
     package init(_ stream: TorcUV.Stream, clients: Clients, place: Int, _ conversation: any Conversation) {
         self.stream = stream
@@ -94,6 +95,7 @@ package final class ClientConnection {
             conversation.close()
             countInput()
             countUnread()
+            if intake.isCharged { clients.intake.settle(self) }
             clients.remove(place)
         }
         clients.access.logOut(self)
@@ -198,6 +200,15 @@ package final class ClientConnection {
     private func serve() {
         clients.willHandOver()
         if clients.pauses.isActive, phase == .serving, !clients.pauses.admits(self) { return phase = .waiting }
+        let bytes: Int = conversation.pendingBytes
+        guard bytes >= Intake.bulkBytesMin, phase == .serving else { return takeRequests() }
+        guard clients.intake.admits(self) else { return pause() }
+        takeRequests()
+        clients.intake.note(bytes - conversation.pendingBytes, of: self)
+    }
+
+    @inline(__always)
+    private func takeRequests() {
         while phase == .serving, stream.isOpen {
             let openMax = requestsMax
             guard conversation.openRequests < openMax || isBegun, !isClogged else { return pause() }
@@ -274,6 +285,7 @@ package final class ClientConnection {
         guard stream.isOpen else { return }
         write(conversation.output)
         conversation.clearOutput()
+        if intake.isCharged { clients.intake.settle(self) }
         onWritten()
     }
 

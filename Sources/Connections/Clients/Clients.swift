@@ -41,6 +41,7 @@ package final class Clients {
     /// Logins and permissions.
     package private(set) var access: Access!
     package private(set) var pauses: PauseRecovery!
+    private(set) var intake: Intake!
     /// Request counts and latencies.
     package private(set) var load: ClientLoad!
     /// Nil unless somebody has recently asked for the hot keys.
@@ -87,6 +88,7 @@ package final class Clients {
         line = ServingLine(loop, timeMax: limits.servingTimeMax)
         access = Access(self)
         pauses = PauseRecovery(self)
+        intake = Intake(self)
         load = ClientLoad(self)
         nextTurn = Timer(loop) { [unowned self] in goOn() }
         watch = Timer(loop) { [unowned self] in lookAtSlowReaders() }
@@ -95,6 +97,7 @@ package final class Clients {
     deinit {
         access.close()
         pauses.close()
+        intake.close()
         nextTurn?.close()
         watch?.close()
     }
@@ -168,6 +171,7 @@ package final class Clients {
         httpServer.close()
         access.close()
         pauses.close()
+        intake.close()
         for connection in connections { connection.close() }
         redisServer.didWriteReplies()
         _ = line.take()

@@ -61,6 +61,7 @@ package final class Coordinator: LocalCoordinator {
     package var onShapeChange: () -> Void = {}
     /// Called with a request's token when its leader's `running` restarts its timeout.
     package var onToldToWait: (UInt64) -> Void = { _ in }
+    private var progress: QueueProgress = QueueProgress()
     var calls = SampledTimes<UInt64>()
     /// Until then, a request that arrives may have been sent long ago.
     private var doubtsUntil = Instant.zero
@@ -453,10 +454,13 @@ package final class Coordinator: LocalCoordinator {
         if !serial.isEmpty { extendDeadlines(of: serial.takeAdvancing(), to: nextDeadline) }
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
-        let clock: Instant = replicator.timeoutClock
+        let isAdvancing: Bool = progress.isAdvancing(
+            oldest: inFlight.oldest, now: now, patience: replicator.settings.requestTimeout / 2)
+        let clock: Instant = isAdvancing ? .zero : replicator.timeoutClock
         for number in inFlight.numbers(dueBy: due, where: { $0.heldAnswer == nil && (clock >= $0.deadline || isHopeless($0)) }) {
             giveUp(number)
         }
+        progress.note(oldest: inFlight.oldest)
         awaitSilentLeaders(dueBy: due)
         for (number, time) in retryAt where now >= time { retryAt[number] = nil }
         resend(inFlight.waiting().filter { retryAt[$0] == nil })

@@ -16,6 +16,9 @@ struct RequestWindow<Element> {
 
     var count: Int { placed + aside.count }
 
+    /// The lowest number that is not set aside.
+    var oldest: UInt64? { placed > 0 ? base : nil }
+
     private func index(_ number: UInt64) -> Int { Int(number & UInt64(places.count - 1)) }
 
     mutating func append(_ element: Element) {

@@ -29,6 +29,7 @@ struct RequestsInFlight {
 
     var next: UInt64 { items.next }
     var count: Int { items.count }
+    var oldest: UInt64? { items.oldest }
 
     mutating func append(_ request: RequestInFlight) { items.append(.opened(request)) }
     mutating func append(_ place: Int, in sent: SentRequests, token: UInt64, behind predecessor: UInt64 = 0) {

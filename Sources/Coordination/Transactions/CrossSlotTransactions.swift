@@ -41,6 +41,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
     var isIdle: Bool {
         drivers.isEmpty && cuts.isEmpty && pacer.dueAt == nil && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
     }
+    /// For how long a transaction that loses conflicts is tried again. It keeps its age, so it wins once the older ones have ended.
+    var conflictPatience: Duration { replicator.settings.requestTimeout * 16 }
     /// When `onTurn` has work.
     var dueAt: Instant? { pollAt.orEarlier(pacer.dueAt) }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }

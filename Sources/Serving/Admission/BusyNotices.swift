@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Keeps requests alive that wait for a long command, and answers `BUSY` once a script has taken too long for that.
+/// Keeps requests alive that wait for a long command or a hot key, and answers `BUSY` once a script has taken too long for that.
 ///
 /// Invariant: a held request counts as new only when its coordinator has been told to wait for it. So, as elsewhere, the leader
 /// does not carry out what was given up long ago, unless the notice was lost.
@@ -47,7 +47,7 @@ package final class BusyNotices: ServingPart {
     private func isBusy(_ replica: Replica) -> Bool {
         guard
             !longCommands.commands(in: replica).isEmpty || mirrorHold.isAtWork(in: replica)
-                || reservations.all(in: replica).contains(where: isAtWork)
+                || reservations.all(in: replica).contains(where: { isAtWork($0) || isFresh($0) })
                 || lockTable.lockedSlots(of: replica).contains(where: resolvesEffects),
             admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
         else { return false }
@@ -63,8 +63,9 @@ package final class BusyNotices: ServingPart {
         if admission.queue.hasSpan(in: replica), held.request.operation.isStep {
             return held.request.operation.fetch?.isBrief != true
         }
-        return lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica)
-            || holders(against: held, replica).contains(where: isAtWork)
+        if lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica) { return true }
+        let holders: [Reservation] = holders(against: held, replica)
+        return holders.contains(where: isAtWork) || !holders.isEmpty && holders.allSatisfy(isFresh)
     }
 
     private func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
@@ -88,6 +89,9 @@ package final class BusyNotices: ServingPart {
     }
 
     private func isAtWork(_ held: Reservation) -> Bool { held.isLong && reservations.isActive(held) }
+
+    /// A request that has waited for longer than its keys' holders have had them waits for a line that moves.
+    private func isFresh(_ held: Reservation) -> Bool { now.since(held.since) < settings.requestTimeout / 2 }
 
     private func resolvesEffects(in slot: Slot) -> Bool {
         slotLocks.lock(at: slot).map { $0.isOfLongCommand || $0.intent != nil && $0.state != .open } ?? false

@@ -17,12 +17,8 @@ final class CrossSlotDriver {
     /// Followers do not wait for a transaction that is slow or wide. They queue at the slots' leaders instead.
     private static let queueTimeout: Duration = .milliseconds(50)
     private static let queuedSlotsMax: Int = 256
-    /// A failover may use up the whole deadline, and then costs an attempt too.
+    /// A long attempt may use up all the time, and a failover may end it.
     private static let attemptsMin: UInt32 = 3
-    /// While nodes join or leave, some shard changes its epoch all the time, and that ends any attempt which holds them all.
-    private static let timeoutsForAllShards: Int = 8
-    /// Keys in this many slots are in nearly all shards, and one attempt on them may take most of a timeout.
-    private static let slotsOfAllShards: Int = 1_024
 
     /// Empty once the clients are answered.
     private var requests: [CrossSlotRequest]
@@ -45,7 +41,6 @@ final class CrossSlotDriver {
     private var isKilled: Bool = false
     /// Where an attempt had staged effects. A slot takes those of only one transaction, so the next attempt locks it whole.
     private var stagedSlots: Set<Slot> = []
-    private var needsAllShards: Bool = false
 
     init(_ requests: [CrossSlotRequest], _ id: TransactionID, at coordinator: Coordinator) {
         (self.requests, self.id, self.coordinator) = (requests, id, coordinator)
@@ -134,12 +129,11 @@ final class CrossSlotDriver {
     private func fetch(_ misses: Misses) {
         let steps: StepSender = StepSender(coordinator)
         work.noteRound()
-        if misses.slots.count >= Self.slotsOfAllShards { needsAllShards = true }
         for survey in misses.surveys.reversed() {
             var fetch: SlotFetch = SlotFetch(for: id)
             fetch.walk = survey.walk
             for (slot, span) in replicator.cover(of: survey.indices).reversed() {
-                (fetch.span, needsAllShards) = (span, needsAllShards || span != nil)
+                fetch.span = span
                 send(fetch, to: slot, bytes: min(survey.bytes, Limits.piecePayloadMax), by: steps)
             }
         }
@@ -261,8 +255,7 @@ final class CrossSlotDriver {
         guard stagedSlots.isEmpty || !service.isOneShard else {
             return end(with: .busy("the ring has just become one shard"))
         }
-        let patience: Duration = replicator.settings.requestTimeout * (needsAllShards ? Self.timeoutsForAllShards : 1)
-        guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < patience else {
+        guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < coordinator.crossSlot.conflictPatience else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }
         endAttempt()

@@ -45,8 +45,6 @@ package final class BundleScheduler: CoordinatorPart {
     private static let contentionTime: Duration = .milliseconds(250)
     private static let groupCommandsMax: Int = 8_192
     private static let groupBytesMax: Int = 2 << 20
-    /// A failover may use up the whole deadline, and then costs an attempt too.
-    private static let attemptsMin: Int = 3
 
     private var reads: [Request] = []
     private var writes: [Request] = []
@@ -152,7 +150,7 @@ package final class BundleScheduler: CoordinatorPart {
 
     private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
         let time: Duration = elapsed(transaction.since)
-        if case .lost = end, time < replicator.settings.requestTimeout || transaction.attemptCount < Self.attemptsMin {
+        if case .lost = end, time < coordinator.crossSlot.conflictPatience {
             contendedUntil = replicator.now + Self.contentionTime
             return coordinator.crossSlot.retry(after: transaction.attemptCount) { [unowned self] in
                 attempt(transaction, locksFirst: true)
