@@ -9,10 +9,11 @@ package final class WatchHistory: ServingPart {
     private(set) var removed: RemovedKeys = RemovedKeys()
     private var quiet: QuietWrites = QuietWrites()
 
-    /// Whether a write behind that version is known to have put something under the name. Quiet writes do not count.
+    /// Whether a write behind that version may have put something under the name. Quiet writes do not count.
     func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
         let committed = keyspace.tableEntry(name, in: slot)?.version ?? removed.version(of: name, in: slot)
+        if committed == nil, removed.mayHaveForgotten(name, since: version, in: slot) { return true }
         let latest: Version = replica.lastPending(of: name, in: slot)?.version ?? committed ?? .zero
         let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: slot, before: latest) }
         if let lastChange { return lastChange > version }
