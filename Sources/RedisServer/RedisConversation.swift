@@ -82,6 +82,8 @@ final class RedisConversation: Conversation {
     /// The client's address, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
     var heldOutcomes: [UInt64: HeldOutcome] = [:]
+    /// Nil unless other nodes have yet to confirm what it has published.
+    var publisherReplies: PublisherReplies?
     /// Changes of its subscriptions that other nodes have not confirmed yet.
     var unconfirmedSubscriptions: Int = 0
     /// True once a command that `isWork` has been taken up. Plain commands set `hasRead` instead.
@@ -110,9 +112,9 @@ final class RedisConversation: Conversation {
 
     var speaks: ProtocolKind { .resp }
     var openRequests: Int { answers.count }
-    var answerBytes: Int { answers.bytes &+ pieceBytes }
-    var hasOutput: Bool { answers.hasOutput }
-    var output: Output { answers.output }
+    var answerBytes: Int { answers.bytes &+ pieceBytes &+ (publisherReplies?.bytes ?? 0) }
+    var hasOutput: Bool { answers.hasOutput || publisherReplies != nil }
+    var output: Output { publisherReplies?.pass(answers.output) ?? answers.output }
     var isBlocked: Bool { job.map { !$0.isOver } ?? (nextJob != nil && !answers.isEmpty) }
     var isChangingUsers: Bool { job is UsersJob }
     var nextSequence: UInt64 { answers.tail }
@@ -129,7 +131,10 @@ final class RedisConversation: Conversation {
         ahead.removeAll()
     }
 
-    func clearOutput() { answers.clearOutput() }
+    func clearOutput() {
+        answers.clearOutput()
+        if publisherReplies?.isIdle == true { publisherReplies = nil }
+    }
 
     /// An incomplete command is ignored.
     func endInput() {}
@@ -193,6 +198,8 @@ final class RedisConversation: Conversation {
 
     /// Queues an immediate reply behind all earlier ones.
     func say(_ write: (inout RESPWriter) -> Void) {
+        let sentCount: UInt64? = redis.channels.router?.sentCount
+        defer { awaitDelivery(since: sentCount) }
         guard session.muting == .none else {
             // The closure may have side effects, so it runs anyway.
             var unheard = RESPWriter(session.version)
@@ -224,6 +231,8 @@ final class RedisConversation: Conversation {
 
     func finish(_ sequence: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         guard let open = answers.waiting(sequence) else { return }
+        let sentCount: UInt64? = redis.channels.router?.sentCount
+        defer { awaitDelivery(since: sentCount) }
         if outcome.isTransientFailure, retries.fail(open, sequence, with: outcome) { return }
         switch open {
         case .get(let slot, let version):

@@ -13,6 +13,8 @@ package enum ChannelMessage: Equatable, Sendable {
     case heard(UInt64)
     /// The receiver has missed some publications.
     case gap
+    /// The publishers of the sender's latest publications have been answered without waiting for the receiver.
+    case overdue
 }
 
 /// The numbers are on the wire: do not change them.
@@ -34,6 +36,7 @@ extension ChannelMessage: WireFormat {
             writer.write(UInt8(4))
             writer.write(number)
         case .gap: writer.write(UInt8(5))
+        case .overdue: writer.write(UInt8(6))
         }
     }
 
@@ -47,6 +50,7 @@ extension ChannelMessage: WireFormat {
         case 3: self = .mark(try reader.readUInt64())
         case 4: self = .heard(try reader.readUInt64())
         case 5: self = .gap
+        case 6: self = .overdue
         default: throw .invalid("word of channels")
         }
     }

@@ -1,5 +1,7 @@
 """Publish and subscribe, events of keys, SLOWLOG, LATENCY and MONITOR: beside redis-server, and in a ring with faults."""
+import contextlib
 import functools
+import itertools
 import os
 import random
 import re
@@ -238,6 +240,26 @@ class WithFaults(Case):
             self.assertFalse(select.select([subscriber], [], [], 0.1)[0])
         self.assertEqual(subscriber.hear(3), [[b'message', b'done', b'm']] * 3)
         self.assertIn([b'EXEC'], [entry[3] for entry in value(here.ask('SLOWLOG', 'GET'))])
+
+    def test_messages_come_in_the_order_of_their_replies_or_the_subscriber_is_closed(self):
+        *others, there = self.ring.nodes
+        forms = (lambda text: [f'PUBLISH order {text}'], lambda text: ['MULTI', 'SET k 1', f'PUBLISH order {text}', 'EXEC'])
+        for form in forms:
+            subscriber, publishers = self.client(there, 'SUBSCRIBE order'), [self.client(node) for node in others]
+            until(lambda: all(publisher.do('PUBSUB NUMSUB order')[1] == 1 for publisher in publishers), 10, 'both know the subscriber')
+            with stopped(there):
+                for number in range(6): publishers[number % 2].raw(*form(number))
+            heard = list(itertools.takewhile(lambda reply: reply != CLOSED, (subscriber.raw(count=1)[0] for _ in range(6))))
+            self.assertEqual([value(reply)[2] for reply in heard], [b'%d' % number for number in range(len(heard))])
+            subscriber.close()
+
+    def test_a_subscriber_of_a_node_that_stands_gets_all_of_one_node(self):
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3, '-failover-after', '5s')))
+        subscriber, publisher = self.client(ring.nodes[2], 'SUBSCRIBE news'), self.client(ring.nodes[0])
+        with stopped(ring.nodes[2]):
+            for number in range(3): self.assertEqual(publisher.do(f'PUBLISH news {number}'), 1)
+        self.assertEqual([message[2] for message in subscriber.hear(3)], [b'0', b'1', b'2'])
+        self.assertEqual(len(subscriber.drain()), 1)
 
     def test_a_node_that_stands_holds_nobody_up_for_long_and_keeps_its_link(self):
         here, there, _ = self.ring.nodes

@@ -28,6 +28,10 @@ final class ChannelPeer {
     private var gapMark: UInt64 = 0
     /// The value of `sent` after the latest message for subscribers.
     var lastPublication: UInt64 = 0
+    /// The same as of the latest `overdue`.
+    private var lastOverdue: UInt64 = 0
+    /// The router's tick at which the peer's latest message for subscribers came.
+    var heardAt: Int?
     private(set) var sent: UInt64 = 0
     private var marked: UInt64 = 0
     private(set) var acknowledged: UInt64 = 0
@@ -61,6 +65,18 @@ final class ChannelPeer {
         outbox.send(.channels(.gap), to: node)
         mark()
         gapMark = marked
+    }
+
+    var lacksPublications: Bool { lastPublication > acknowledged }
+
+    /// - Returns: the mark that follows the latest publication.
+    func markPublications() -> UInt64 {
+        if marked <= lastPublication { mark() }
+        return marked
+    }
+
+    func reportOverdue() {
+        if exchange(&lastOverdue, with: lastPublication) < lastPublication { outbox.send(.channels(.overdue), to: node) }
     }
 
     func sendChanges(_ changes: [UInt8]) {

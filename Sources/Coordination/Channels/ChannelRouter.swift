@@ -9,6 +9,8 @@ import TorcWire
 ///
 /// Invariants:
 /// - A message is sent to a node at most once and never passed on, so those of one publisher keep their order.
+/// - A publisher is answered once the subscribers' nodes have its message, so later publishers come after it. A node that is too slow for that is
+///   told, and closes its subscribers if it may have mixed up two nodes' messages.
 /// - A node that may have missed a message is told so, as soon as there is a link to it. It then closes its subscribers.
 /// - A peer's state belongs to the current link. A new link starts with a full exchange of subscriptions.
 /// - No client waits for a silent peer longer than `ChannelPeer.timeoutTicks`.
@@ -16,11 +18,14 @@ package final class ChannelRouter {
     private struct Barrier {
         let marks: [(peer: ChannelPeer, number: UInt64)]
         let lastTick: Int
+        var isOfPublications: Bool = false
         let completion: () -> Void
     }
 
     /// Bounds the total `Topic.size` of one node's subscriptions, which are all sent at once on a new link.
     package static let interestBytesMax = 64 * 1024 * 1024
+    /// Longer than a link may be silent.
+    private static let overtakingTicks: Int = 140
     private static let unlinkedMax: Int = 4_096
 
     /// Delivers a message from another node to the local subscribers.
@@ -46,6 +51,10 @@ package final class ChannelRouter {
     /// either direction could miss a subscriber.
     private var expected: NodeTable<Int> = NodeTable()
     private var publishedCount: UInt64 = 0
+    /// The tick of the latest publication at this node.
+    private var publishedAt: Int?
+    /// Rises with each publication that is sent to another node.
+    package private(set) var sentCount: UInt64 = 0
     /// For each node whose link has closed, how many messages had been published before the first that it may have missed.
     private var unlinked: NodeTable<UInt64> = NodeTable()
     #if DEFECTS
@@ -98,7 +107,7 @@ package final class ChannelRouter {
     package func publish(_ payload: UnsafeRawBufferPointer, on channel: Topic) -> Int {
         var count = 0
         let isForSubscribers: Bool = channel.kind != .monitor
-        if isForSubscribers { publishedCount += 1 }
+        if isForSubscribers { (publishedCount, publishedAt) = (publishedCount + 1, ticks) }
         for peer in peers.values {
             let subscribers = peer.subscribers(hearing: channel)
             guard subscribers > 0 else { continue }
@@ -108,11 +117,28 @@ package final class ChannelRouter {
                 if isForSubscribers { peer.reportGap() }
             } else {
                 peer.send(.publication(channel, Array(payload)), size: channel.size + payload.count)
-                if isForSubscribers { peer.lastPublication = peer.sent }
+                if isForSubscribers { (peer.lastPublication, sentCount) = (peer.sent, sentCount + 1) }
                 count += subscribers
             }
         }
         return count
+    }
+
+    /// Calls `completion`, perhaps at once, when the peers have delivered all publications so far, or have been silent. Callers resume in order.
+    package func whenDelivered(_ completion: @escaping () -> Void) {
+        let marks: [(peer: ChannelPeer, number: UInt64)] = peers.values.filter(\.lacksPublications).map {
+            ($0, $0.markPublications())
+        }
+        barriers.append(
+            Barrier(marks: marks, lastTick: ticks + ChannelPeer.timeoutTicks, isOfPublications: true, completion: completion))
+        resumeWaiting()
+    }
+
+    /// Whether a message of another origin may have been delivered ahead of the peer's overdue ones.
+    private func mayHaveOvertaken(_ peer: ChannelPeer) -> Bool {
+        ([publishedAt] + peers.values.filter { $0 !== peer }.map(\.heardAt)).contains {
+            $0.map { ticks - $0 < Self.overtakingTicks } == true
+        }
     }
 
     // MARK: Nodes that are about to link
@@ -161,7 +187,7 @@ package final class ChannelRouter {
         peer.close()
         // Most of so many are gateways that will never return.
         if unlinked.values.count >= Self.unlinkedMax { unlinked = NodeTable() }
-        (peers[node], unlinked[node]) = (nil, peer.lastPublication > peer.acknowledged ? 0 : publishedCount)
+        (peers[node], unlinked[node]) = (nil, peer.lacksPublications ? 0 : publishedCount)
     }
 
     package func onMessage(_ message: ChannelMessage, from node: NodeID) {
@@ -174,7 +200,10 @@ package final class ChannelRouter {
         case .interest(let topic, 0): peer.interests[topic] = nil
         case .interest(let topic, let subscribers):
             if peer.interests.size <= Self.interestBytesMax { peer.interests[topic] = Int(subscribers) }
-        case .publication(let channel, let payload): payload.withUnsafeBytes { onPublication(channel, $0) }
+        case .publication(let channel, let payload):
+            if channel.kind != .monitor { peer.heardAt = ticks }
+            payload.withUnsafeBytes { onPublication(channel, $0) }
+        case .overdue: if mayHaveOvertaken(peer) { onGap() }
         case .gap: if expected[node] == nil { onGap() }
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)
         case .heard(let number):
@@ -205,6 +234,10 @@ package final class ChannelRouter {
                 || !isExpecting && first.marks.allSatisfy({ $0.peer.acknowledged >= $0.number || $0.peer.isSilent })
         {
             _ = barriers.popFirst()
+            for (peer, number) in first.marks
+            where first.isOfPublications && peer.acknowledged < number && peers[peer.node] === peer {
+                peer.reportOverdue()
+            }
             first.completion()
         }
         // One at a time: each may fill the window again.

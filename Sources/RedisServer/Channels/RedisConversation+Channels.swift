@@ -47,10 +47,22 @@ extension RedisConversation {
         return true
     }
 
+    /// Holds the replies from here on if the client has published to other nodes since the router had that `sentCount`.
+    func awaitDelivery(since sentCount: UInt64?) {
+        guard let router = channels.router, router.sentCount != sentCount else { return }
+        let replies: PublisherReplies = publisherReplies ?? PublisherReplies()
+        publisherReplies = replies
+        replies.counts.published += 1
+        router.whenDelivered { [connection] in
+            replies.counts.delivered += 1
+            connection?.onAnswer()
+        }
+    }
+
     // MARK: Listening
 
     /// True if no reply has to be written before a message.
-    var isQuiet: Bool { answers.isEmpty && !answers.hasOutput }
+    var isQuiet: Bool { answers.isEmpty && !hasOutput }
 
     /// Queues a message behind the replies to all earlier commands. CLIENT REPLY does not suppress it.
     func push(_ output: Output) {

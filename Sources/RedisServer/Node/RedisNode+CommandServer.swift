@@ -39,7 +39,11 @@ extension RedisNode: CommandServer {
     package func submit(_ command: LoneCommand, consistency: Consistency, name: RequestName?, rights: Rights?, token: UInt64) {
         func finish(_ outcome: Outcome) { clients.complete(token, with: outcome, servedBy: node) }
         guard let slot = command.slot else {
-            if command.info.publishes { return finish(publish(command)) }
+            if command.info.publishes {
+                let outcome: Outcome = publish(command)
+                guard let router = channels.router else { return finish(outcome) }
+                return router.whenDelivered { [clients, node] in clients.complete(token, with: outcome, servedBy: node) }
+            }
             return run(function: command.words, .three) { outcome, _ in finish(outcome) }
         }
         func send(_ procedure: Procedure) {

@@ -140,6 +140,8 @@ extension RedisConversation {
     }
 
     func reply(to prepared: PreparedProcedure, _ outcome: Outcome) -> Output {
+        let sentCount: UInt64? = redis.channels.router?.sentCount
+        defer { awaitDelivery(since: sentCount) }
         prepared.note(outcome)
         noteScriptReports(in: outcome, of: prepared.procedure)
         var writer = RESPWriter(prepared.procedure.version)

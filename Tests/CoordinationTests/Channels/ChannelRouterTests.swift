@@ -143,6 +143,44 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertEqual(heard, [1])
     }
 
+    func test_whenDelivered_waitsOnlyForNodesWithSubscribers() throws {
+        let (here, there) = try linked()
+        var answered = 0
+        here.publish(on: Topic(.channel, [1]))
+        here.router.whenDelivered { answered += 1 }
+        XCTAssertEqual(answered, 1)
+        here.publish(on: news)
+        here.router.whenDelivered { answered += 1 }
+        here.pass(to: there)
+        XCTAssertEqual(answered, 1)
+        there.pass(to: here)
+        XCTAssertEqual(answered, 2)
+    }
+
+    func test_overdueMessage_isAGap_onlyWhereAnotherMayHaveOvertakenIt() throws {
+        for isOvertaken in [false, true] {
+            let (here, there) = try linked()
+            var (isAnswered, gaps) = (false, 0)
+            there.router.onGap = { gaps += 1 }
+            here.publish(on: news)
+            here.router.whenDelivered { isAnswered = true }
+            for _ in 0..<ChannelPeer.timeoutTicks { here.router.onTick() }
+            XCTAssertTrue(isAnswered)
+            if isOvertaken { there.publish(on: news) }
+            here.pass(to: there)
+            XCTAssertEqual(gaps, isOvertaken ? 1 : 0)
+        }
+    }
+
+    func test_link_thatClosesWithAMessageUnacknowledged_reportsAGapWhenItOpens() throws {
+        let (here, there) = try linked()
+        here.publish(on: news)
+        here.sent = []
+        here.router.onLinkClosed(with: there.id)
+        here.router.onLinkOpened(with: there.id)
+        XCTAssertEqual(here.sent.first, .gap)
+    }
+
     func test_whenRoom_eachFillsTheWindow_oneGoesOnForEachAnswer() throws {
         let (here, there) = try linked()
         var published = 0
