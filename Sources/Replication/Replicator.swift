@@ -89,6 +89,8 @@ package final class Replicator {
     var lastTick: Instant
     /// The time against which this node's own requests expire in the current tick (`noticeOwnStall`).
     package internal(set) var timeoutClock: Instant = .zero
+    /// The log entries of clients' writes that this node has applied since its start.
+    package internal(set) var appliedWriteCount: UInt64 = 0
     package internal(set) var sizeAllowance: SizeAllowance = SizeAllowance()
 
     var agenda: ShardAgenda

@@ -8,7 +8,7 @@ import unittest
 import redis
 
 import settings
-from processes import Redis, Ring
+from processes import Redis, Ring, stopped, until
 from test_order import repeating
 
 ACCOUNTS = [f'account:{number}' for number in range(50)]
@@ -55,6 +55,28 @@ class OneMoment(unittest.TestCase):
                 server = Redis('--dir', folder)
                 self.addCleanup(server.end)
                 self.assertEqual(sum(int(value) for _, value in server.ask('MGET', *ACCOUNTS)[1]), 100 * len(ACCOUNTS))
+
+    def test_commands_on_all_keys_fail_while_a_shard_is_down(self):
+        ring = Ring(settings.binaries, 4, '-evict-after', '1h')
+        self.addCleanup(ring.close)
+        ring.order('STATUS', '-wait', 'settled', '-nodes', '4')
+        first = ring.nodes[0]
+        self.assertEqual(first.ask('MSET', *itertools.chain(*zip(ACCOUNTS, ACCOUNTS))), ('+', b'OK'))
+        with stopped(*ring.nodes[2:]):
+            for command in (['KEYS', '*'], ['DBSIZE'], ['FLUSHALL']): self.assertEqual(first.ask(*command)[0], '-', command)
+        until(lambda: first.ask('DBSIZE') == (':', b'50'), 60, 'nothing was flushed')
+
+    def test_info_counts_changes_since_the_last_save(self):
+        ring = Ring(settings.binaries, 3, storage='rocksdb')
+        self.addCleanup(ring.close)
+        with redis.Redis(*ring.leader('a').address) as client:
+            def changes(): return client.info('persistence')['rdb_changes_since_last_save']
+            client.set('a', 1)
+            self.assertGreater(changes(), 0)
+            client.save()
+            self.assertEqual(changes(), 0)
+            client.set('a', 2)
+            self.assertEqual(changes(), 1)
 
     def test_a_cluster_client_counts_each_key_once(self):
         self.client().mset(dict.fromkeys(ACCOUNTS, 1))

@@ -52,6 +52,8 @@ package protocol RingView: AnyObject {
     var slotsUnsettled: Int { get }
     /// The number of expired keys that this node has removed.
     var expiredKeys: UInt64 { get }
+    /// See `Replicator.appliedWriteCount`.
+    var appliedWriteCount: UInt64 { get }
     var linkedNodes: [NodeID] { get }
     /// The gateways that this node has a link to.
     var gateways: [NodeID] { get }

@@ -37,6 +37,16 @@ extension LogEntry {
         storage.withPacked { $0.forEach { !$0.isChange || body($0) } } != nil
     }
 
+    /// Whether it changes an `OwnEntry`, such as the ring's history. Those are written alone.
+    package var changesOwnEntry: Bool {
+        var isOwn: Bool = false
+        _ = forEachView {
+            isOwn = OwnEntry.isName($0.key)
+            return false
+        }
+        return isOwn
+    }
+
     /// How many keys it names.
     package var keyCount: Int {
         if let count = storage.withPacked({ $0.count }) { return count }

@@ -61,7 +61,8 @@ extension RedisNode {
         return [
             ("loading", "0"), ("async_loading", "0"), ("current_cow_peak", "0"), ("current_cow_size", "0"),
             ("current_cow_size_age", "0"), ("current_fork_perc", "0.00"), ("current_save_keys_processed", "0"),
-            ("current_save_keys_total", "0"), ("rdb_changes_since_last_save", "0"),
+            ("current_save_keys_total", "0"),
+            ("rdb_changes_since_last_save", "\((ring?.appliedWriteCount ?? 0).less(saves.savedWriteCount))"),
             ("rdb_bgsave_in_progress", saves.runningTime == nil ? "0" : "1"), ("rdb_last_save_time", "\(lastSaveSeconds)"),
             ("rdb_last_bgsave_status", saves.hasLastFailed ? "err" : "ok"),
             ("rdb_last_bgsave_time_sec", seconds(saves.lastDuration)),

@@ -12,6 +12,8 @@ final class Saves {
 
     /// In Unix seconds; nil before the first save.
     private(set) var lastSuccess: UInt64?
+    /// `RingView.appliedWriteCount` when the last successful save began.
+    private(set) var savedWriteCount: UInt64 = 0
     private(set) var count: Int = 0
     private(set) var hasLastFailed: Bool = false
     private(set) var lastDuration: Duration?
@@ -28,11 +30,12 @@ final class Saves {
         guard running == nil else { throw RedisFault("ERR Background save already in progress") }
         let (snapshot, clients): (RingSnapshot, Clients) = (try RingSnapshot(at: redis), redis.clients)
         running = (snapshot, .now)
+        let writeCount: UInt64 = clients.ring?.appliedWriteCount ?? 0
         snapshot.begin { [self] result in
             Work(clients.loop).run({ Self.write(result, to: "\(folder)/\(Self.fileName)") }) { [self] failure in
                 (lastDuration, running, hasLastFailed, count) = (runningTime, nil, failure != nil, count + 1)
                 guard let failure else {
-                    lastSuccess = clients.loop.walltime / 1_000
+                    (lastSuccess, savedWriteCount) = (clients.loop.walltime / 1_000, writeCount)
                     return onEnd(nil)
                 }
                 clients.onWarning?("saving \(Self.fileName) has failed: \(failure.message)")

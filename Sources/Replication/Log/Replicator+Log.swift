@@ -94,6 +94,7 @@ extension Replicator {
                 feedTail.add(entry, of: replica.shard)
             }
             apply(entry, to: replica)
+            if !entry.request.isOwn, !entry.changesOwnEntry { appliedWriteCount &+= 1 }
             if isKept { backlog.add(entry, of: replica.shard) }
         }
         markProgress(of: replica)

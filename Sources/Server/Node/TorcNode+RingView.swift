@@ -55,6 +55,7 @@ extension TorcNode: RingView {
 
     func silenceReason(of node: NodeID) -> String { ringNode.silenceReason(of: node) }
 
+    var appliedWriteCount: UInt64 { ringNode.replicator.appliedWriteCount }
     var counts: SlotCensus.Counts { ringNode.replicator.census.counts }
     var keysLed: KeyCounts {
         _ = now
