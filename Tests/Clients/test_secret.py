@@ -98,7 +98,8 @@ class SecretTests(GuardedCase):
         for flags in ([], login, ['-secret-file', both, *login]):
             self.assertEqual((node := start(*flags)).process.wait(20), 2)
             self.assertIn('anybody there could join', node.log)
-        start('-insecure', *login).await_log('gets around the passwords')
+        start('-insecure', '-secret-file', both, *login).await_log('gets around the passwords')
+        start('-insecure', *login).await_log('nodes need the secret')
         ask(node := start('-secret-file', secret), 'SET', 'k', 'v', code=2)
         node.await_log('those of other machines are refused')
         ask(node := start('-secret-file', secret, *login), *login, 'SET', 'k', 'v', code=0)
