@@ -56,6 +56,8 @@ package protocol ReplicationDelegate: AnyObject {
     func onPut(_ name: UnsafeRawBufferPointer, by version: Version, in slot: Slot)
     func onChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in slot: Slot)
     func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
+    /// An entry deletes what the table lacks, so its writes have created that too.
+    func onShortLived(_ name: [UInt8], by version: Version, in slot: Slot)
     /// The slot's soonest expiry has become earlier.
     func onSoonerExpiry(in slot: Slot)
     /// The slot's tally has changed in a way that `Tally.differsInUpkeep`. The store may be in the middle of a change.

@@ -100,6 +100,10 @@ extension ShardService: ReplicationDelegate {
         keyEvents.noteChange(of: name, from: old, to: new, by: version, in: slot)
     }
 
+    package func onShortLived(_ name: [UInt8], by version: Version, in slot: Slot) {
+        watchHistory.noteRemoval(of: name, version, in: slot)
+    }
+
     package func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot) {
         watchHistory.noteRemoval(of: name, old.version, in: slot)
         if memory.notesAccesses { memory.noteRemoval(of: name, old, in: slot) }

@@ -84,6 +84,30 @@ class OneMoment(unittest.TestCase):
             self.assertEqual(cluster.dbsize(target_nodes=redis.RedisCluster.PRIMARIES), len(ACCOUNTS))
             self.assertEqual(len(cluster.keys(target_nodes=redis.RedisCluster.PRIMARIES)), len(ACCOUNTS))
 
+    def test_watch_notices_a_key_that_one_transaction_made_and_deleted(self):
+        other, watcher = self.client(1), self.enterContext(self.client().pipeline())
+        scripts = ["redis.call('MSET', KEYS[1], 1, KEYS[2], 1) redis.call('DEL', KEYS[1])",
+                   "redis.call('MSET', ARGV[1], 1, ARGV[2], 1) redis.call('DEL', ARGV[1])"]
+        changes = [lambda key: other.pipeline().set(key, 1).rename(key, 'renamed').execute(),
+                   lambda key: other.pipeline().set(key, 1).incr('count').delete(key).execute(),
+                   lambda key: other.eval(scripts[0], 2, key, 'b'), lambda key: other.eval(scripts[1], 0, key, 'b')]
+        for (number, change), key in itertools.product(enumerate(changes), ACCOUNTS[:8]):
+            with self.subTest(change=number, key=key):
+                watcher.watch(key)
+                change(key)
+                watcher.multi()
+                self.assertRaises(redis.WatchError, watcher.incr('granted').execute)
+
+    def test_watch_ignores_the_deletion_of_a_missing_key(self):
+        other, watcher = self.client(1), self.enterContext(self.client().pipeline())
+        for key in ACCOUNTS[:8]:
+            watcher.watch(key)
+            other.delete(key), other.getdel(key), other.delete(*ACCOUNTS), other.expire(key, 0)
+            other.pipeline().delete(key).incr('count').execute()
+            other.pipeline(transaction=False).delete(key).incr('count').unlink(key).execute()
+            watcher.multi()
+            self.assertEqual(watcher.set('granted', 1).execute(), [True])
+
     def test_watch_notices_a_key_that_came_and_went_before_many_deletions(self):
         other, pages = self.client(1), [f'page:{number}' for number in range(100_000)]
         other.mset(dict.fromkeys(pages, 1))

@@ -245,7 +245,10 @@ extension Replicator {
 
     /// - Parameter version: of the write that removes it.
     func remove(key: [UInt8], in slot: Slot, of replica: Replica, by version: Version = .zero) {
-        guard let old = tableEntry(key, in: slot) else { return }
+        guard let old = tableEntry(key, in: slot) else {
+            if version != .zero { delegate?.onShortLived(key, by: version, in: slot) }
+            return
+        }
         if !has(.digestWithoutDeletions) { replica.changeTally(of: slot) { $0.remove(old, key: key) } }
         replica.scrub?.replace(old, by: nil, key: key, in: slot)
         delegate?.willRemove(key, old, in: slot)

@@ -3,7 +3,7 @@ import TorcBase
 import TorcModel
 
 /// The last versions of recently removed keys, by which WATCH notices that a missing key was created and deleted again. Every
-/// member keeps them, so a failover loses only the keys that one entry has created and deleted.
+/// member keeps them, so they survive a failover.
 ///
 /// Invariant: what it has displaced counts as a change. That must stay rare, since some libraries take an abort to mean that the job exists. So a
 /// leader keeps the keys that are watched there apart.

@@ -12,14 +12,17 @@ package final class WatchHistory: ServingPart {
     /// Whether a write behind that version may have put something under the name. Quiet writes do not count.
     func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
-        let committed = keyspace.tableEntry(name, in: slot)?.version ?? removed.version(of: name, in: slot)
+        let stored: Version? = keyspace.tableEntry(name, in: slot)?.version
+        let committed: Version? = stored ?? removed.version(of: name, in: slot)
         if committed == nil, removed.mayHaveForgotten(name, since: version, in: slot) { return true }
         let latest: Version = replica.lastPending(of: name, in: slot)?.version ?? committed ?? .zero
         let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: slot, before: latest) }
         if let lastChange { return lastChange > version }
         if committed ?? .zero > version { return true }
-        return replica.lastPending(of: name, in: slot)?.version ?? .zero > version
-            && replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name, in: slot) != nil }
+        guard replica.lastPending(of: name, in: slot)?.version ?? .zero > version else { return false }
+        // Deleting a stored key that has expired is no change.
+        return stored == nil
+            || replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name, in: slot) != nil }
     }
 
     func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
