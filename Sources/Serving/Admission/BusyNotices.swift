@@ -65,7 +65,8 @@ package final class BusyNotices: ServingPart {
         }
         if lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica) { return true }
         let holders: [Reservation] = holders(against: held, replica)
-        return holders.contains(where: isAtWork) || !holders.isEmpty && holders.allSatisfy(isFresh)
+        // If its keys have changed hands while it waited, it stands in a line that moves.
+        return holders.contains(where: isAtWork) || !holders.isEmpty && holders.allSatisfy { $0.since > held.since }
     }
 
     private func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
@@ -90,7 +91,6 @@ package final class BusyNotices: ServingPart {
 
     private func isAtWork(_ held: Reservation) -> Bool { held.isLong && reservations.isActive(held) }
 
-    /// A request that has waited for longer than its keys' holders have had them waits for a line that moves.
     private func isFresh(_ held: Reservation) -> Bool { now.since(held.since) < settings.requestTimeout / 2 }
 
     private func resolvesEffects(in slot: Slot) -> Bool {
