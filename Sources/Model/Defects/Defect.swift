@@ -113,6 +113,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case showPendingOnCopies = "show-pending-on-copies"
     case wakeByWritesOnly = "wake-by-writes-only"
     case leaveWaitersBehind = "leave-waiters-behind"
+    case overtakeWaiters = "overtake-waiters"
 
     // Flushes
     case overlookPendingFlushes = "overlook-pending-flushes"

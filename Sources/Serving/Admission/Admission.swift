@@ -121,7 +121,7 @@ package final class Admission: ServingPart {
     /// Whether an earlier request of its connection is waiting, or running as a long command.
     private func followsOwnRequest(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Bool {
         // The node's own requests include the steps of unrelated transactions, which must not wait for each other.
-        guard !has(.passOwnLongCommands), request.lane != .own else { return false }
+        guard !has(.passOwnLongCommands), request.lane != .own, !request.isOfWokenClient else { return false }
         let sender: WaitQueue.Sender = WaitQueue.Sender(of: request, from: origin, isPartial: replica.isPartial)
         return queue[replica]?.hasAny(of: sender) == true
             || longCommands.commands.contains {
@@ -249,7 +249,9 @@ package final class Admission: ServingPart {
         for replica in shards.map(replica) where replica.leadership != nil {
             if let line = queue[replica] { expire(line, isBlocked: true) }
             var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
-            if blockedClients.areAny { held = held.filter(\.isOfWokenClient) + held.filter { !$0.isOfWokenClient }[...] }
+            if blockedClients.areAny {
+                held = held.filter(\.request.isOfWokenClient) + held.filter { !$0.request.isOfWokenClient }[...]
+            }
             while let item = held.first, !hasPartialLocks(replica, obstacles(in: replica)),
                 !isBlocked(item.request, in: replica, by: obstacles(in: replica))
             {

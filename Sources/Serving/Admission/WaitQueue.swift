@@ -12,11 +12,14 @@ struct HeldRequest {
 
     /// True if it needs all keys of its slot, and waits for no other. A span may wait for a transaction that wants this slot next.
     var claimsSlot: Bool { if case .slot = awaited?.claim?.scope { true } else { request.operation.claimsSlot && span == nil } }
+    var span: SlotFetch.Span? { request.operation.fetch?.span }
+}
+
+extension ForwardedRequest {
     /// Its connection has no earlier request open, and the requests that waited for it must not overtake it.
     var isOfWokenClient: Bool {
-        if case .procedure(let procedure) = request.operation { procedure.manner == .woken } else { false }
+        if case .procedure(let procedure) = operation { procedure.manner == .woken } else { false }
     }
-    var span: SlotFetch.Span? { request.operation.fetch?.span }
 }
 
 /// What a procedure has come upon while it ran, and found locked or promised.

@@ -23,7 +23,7 @@ final class Promises: AwaitedKeys {
         return self
     }
 
-    var areAnyPromised: Bool { clients.areAnyPromised }
+    var areAnyPromised: Bool { clients.areAnyPromised && !clients.has(.overtakeWaiters) }
 
     func admits(_ key: UnsafeRawBufferPointer, in database: Database, additionsMax: Int) -> Bool {
         guard let queues = clients.queues(of: key, in: database), queues.isPromised else { return true }

@@ -27,7 +27,7 @@ package struct DefectHunt: Sendable {
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
         .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .passOpenBundles, .passRequestsOfFormerShape,
-        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites,
+        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters,
     ]
 
     package let defect: Defect

@@ -19,10 +19,13 @@ final class ProcedureTests: XCTestCase {
     /// The primary first.
     private var hosts: [TestHost] = []
 
-    override func setUp() {
+    override func setUp() { found() }
+
+    private func found(_ change: (inout NodeSettings) -> Void = { _ in }) {
         func settings(_ number: Int) -> NodeSettings {
             var settings = TestNodes.settings(number)
             settings.serving.keptReplyBytesMax = 64 << 20
+            change(&settings)
             return settings
         }
         nodes = TestNodes()
@@ -100,6 +103,24 @@ final class ProcedureTests: XCTestCase {
         XCTAssertEqual(tokens.map { replies(to: $0) }, ["a", "b", "c"].map { ["*2 $1 q $1 \($0)"] })
         XCTAssertEqual(replies(to: token), ["*-1"])
         XCTAssertEqual(hosts[0].node?.service.blockedClients.waiterCount, 0)
+    }
+
+    /// The reply of a waiter at a member, when a push is followed by a deletion in the same turn.
+    private func popAheadOfDeletion() -> [String]? {
+        submit(commands("blpop q 0"), at: hosts[1])
+        XCTAssertNil(replies(to: token))
+        let waiter = token
+        submit(commands("rpush q a"), commands("del q"), at: hosts[0])
+        return replies(to: waiter)
+    }
+
+    func test_waiter_isServedBeforeThePushersNextCommand() {
+        XCTAssertEqual(popAheadOfDeletion(), ["*2 $1 q $1 a"])
+        XCTAssertEqual(replies(to: token), [":0"])
+        #if DEFECTS
+            found { $0.replication.defect = .overtakeWaiters }
+            XCTAssertNil(popAheadOfDeletion())
+        #endif
     }
 
     func test_burstOfJobs_wakesAllWaitersThatItServes_atOnce() {
