@@ -58,6 +58,8 @@ package protocol ReplicationDelegate: AnyObject {
     func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot)
     /// An entry deletes what the table lacks, so its writes have created that too.
     func onShortLived(_ name: [UInt8], by version: Version, in slot: Slot)
+    /// The table comes from the disk or another node, so the entries up to `log.commit` have not been seen here.
+    func onTableLoaded(of replica: Replica)
     /// The slot's soonest expiry has become earlier.
     func onSoonerExpiry(in slot: Slot)
     /// The slot's tally has changed in a way that `Tally.differsInUpkeep`. The store may be in the middle of a change.

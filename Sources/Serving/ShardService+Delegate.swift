@@ -104,6 +104,8 @@ extension ShardService: ReplicationDelegate {
         watchHistory.noteRemoval(of: name, version, in: slot)
     }
 
+    package func onTableLoaded(of replica: Replica) { watchHistory.noteUnseenWrites(of: replica) }
+
     package func willRemove(_ name: [UInt8], _ old: Entry, in slot: Slot) {
         watchHistory.noteRemoval(of: name, old.version, in: slot)
         if memory.notesAccesses { memory.noteRemoval(of: name, old, in: slot) }

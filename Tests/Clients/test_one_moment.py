@@ -66,7 +66,8 @@ class OneMoment(unittest.TestCase):
         self.assertEqual(first.ask('MSET', *itertools.chain(*zip(ACCOUNTS, ACCOUNTS))), ('+', b'OK'))
         with stopped(*ring.nodes[2:]):
             for command in (['KEYS', '*'], ['DBSIZE'], ['FLUSHALL']): self.assertEqual(first.ask(*command)[0], '-', command)
-            self.assertRaisesRegex(urllib.error.HTTPError, '503', urllib.request.urlopen, 'http://%s:%d/kv' % first.address)
+            with self.assertRaisesRegex(urllib.error.HTTPError, '503'):
+                urllib.request.urlopen(f'http://{first.address[0]}:{first.address[1]}/kv', timeout=30)
         until(lambda: first.ask('DBSIZE') == (':', b'50'), 60, 'nothing was flushed')
 
     def test_info_counts_changes_since_the_last_save(self):

@@ -3,7 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcRedis
 
-/// FLUSHALL, FLUSHDB and SCRIPT FLUSH.
+/// SCRIPT FLUSH, and FLUSHALL and FLUSHDB with `-redis-cluster`.
 ///
 /// A one-slot database is flushed by one write, which leaves a `FlushMarker`. Scripts, and database 0 if it is sharded,
 /// are listed and deleted page by page. A flush of several slots first asks their leaders which are empty.

@@ -167,6 +167,7 @@ extension Copier {
         }
         if replica.isHeld { replica.floor = max(replica.floor, replica.log.position) }
         replica.log = ShardLog(at: start)
+        delegate?.onTableLoaded(of: replica)
         // The tallies of a partial copy do not cover all of its records.
         let isCounted: Bool = replica.holding == .whole && !replica.isCorrupt || has(.skipSlotsOfPartialCopies)
         replica.pull?.former = isCounted ? FormerTallies(of: replica) : nil

@@ -102,6 +102,7 @@ package final class Bootstrap: ReplicationPart {
         }
         guard let configuration = replica.configuration else { return }
         replicator.setConfiguration(configuration, of: replica)
+        delegate?.onTableLoaded(of: replica)
         replica.mustReopen = configuration.primary == me
         if let accepted = replica.acceptor.accepted, accepted.value.primary == me { replica.ledBefore = accepted.value.epoch }
         applyRestartMutants(replica, configuration)

@@ -134,6 +134,19 @@ final class SharedWriteTests: XCTestCase {
         XCTAssertFalse(history.wasThere(ring.name("never"), since: watchedAt, in: DatabaseRing.slot))
     }
 
+    func test_keyThatCameAndWent_countsForWatchAtEveryMember_alsoAfterARestart() throws {
+        let ring = DatabaseRing()
+        let watchedAt = try XCTUnwrap(ring.replica(at: ring.leader)).log.position
+        XCTAssertEqual(run("SET brief 1; del brief", at: ring.leader, in: ring).entries, 1)
+        ring.nodes.run(for: .seconds(5))
+        let (member, stopped) = (ring.followers[0], ring.followers[1])
+        ring.nodes.kill(stopped)
+        for host in [member, try ring.nodes.restart(stopped)] {
+            let history = try XCTUnwrap(host.node).service.watchHistory
+            XCTAssertTrue(history.wasThere(ring.name("brief"), since: watchedAt, in: DatabaseRing.slot))
+        }
+    }
+
     /// The members get the entry, and its leader dies before it answers.
     private func repliesAcrossAFailover(_ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
         let ring = DatabaseRing(change)

@@ -16,17 +16,24 @@ final class RemovedKeysTests: XCTestCase {
         return removed
     }
 
-    func test_keyThatWasWatchedAtAnotherLeader_countsAsChangedOnceItIsDisplaced() {
-        let removed = displacing(isWatched: false)
-        XCTAssertNil(removed.version(of: key, in: slot))
-        XCTAssertTrue(removed.mayHaveForgotten(key, since: version(9), in: slot))
-        XCTAssertFalse(removed.mayHaveForgotten(key, since: version(10), in: slot))
+    func test_keyThatWasWatchedAtAnotherLeader_isNotForgotten_alsoIfItIsWatchedAgain() {
+        var removed = displacing(isWatched: false)
+        XCTAssertEqual(removed.latestVersion(of: key, in: slot), version(10))
+        removed.watch(key, in: slot)
+        XCTAssertEqual(removed.latestVersion(of: key, in: slot), version(10))
     }
 
-    func test_keyThatIsWatchedHere_isKnownExactly() {
+    func test_keyThatIsWatchedHere_isNotMistakenForOthers() {
+        var removed = RemovedKeys()
+        removed.watch(key, in: slot)
+        for number in 0..<500_000 { removed.note(Array("\(number)".utf8), of: version(20), in: slot) }
+        XCTAssertEqual(removed.latestVersion(of: key, in: slot), .zero)
+    }
+
+    func test_keyThatIsWatchedHere_outlastsDisplacement_butNotUnseenWrites() {
         var removed = displacing(isWatched: true)
-        XCTAssertEqual(removed.version(of: key, in: slot), version(10))
-        removed.watch([7], in: slot)
-        XCTAssertFalse(removed.mayHaveForgotten([7], since: version(9), in: slot))
+        XCTAssertEqual(removed.latestVersion(of: key, in: slot), version(10))
+        removed.noteUnseenWrites(through: version(30), in: slot)
+        XCTAssertEqual(removed.latestVersion(of: key, in: slot), version(30))
     }
 }

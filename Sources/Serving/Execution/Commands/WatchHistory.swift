@@ -13,12 +13,11 @@ package final class WatchHistory: ServingPart {
     func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
         let stored: Version? = keyspace.tableEntry(name, in: slot)?.version
-        let committed: Version? = stored ?? removed.version(of: name, in: slot)
-        if committed == nil, removed.mayHaveForgotten(name, since: version, in: slot) { return true }
-        let latest: Version = replica.lastPending(of: name, in: slot)?.version ?? committed ?? .zero
+        let committed: Version = stored ?? removed.latestVersion(of: name, in: slot)
+        let latest: Version = replica.lastPending(of: name, in: slot)?.version ?? committed
         let lastChange: Version? = name.withUnsafeBytes { quiet.lastChange(of: $0, in: slot, before: latest) }
         if let lastChange { return lastChange > version }
-        if committed ?? .zero > version { return true }
+        if committed > version { return true }
         guard replica.lastPending(of: name, in: slot)?.version ?? .zero > version else { return false }
         // Deleting a stored key that has expired is no change.
         return stored == nil
@@ -27,6 +26,10 @@ package final class WatchHistory: ServingPart {
 
     func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
         if Space(of: name, in: slot) ?? .database == .database { removed.note(name, of: version, in: slot) }
+    }
+
+    func noteUnseenWrites(of replica: Replica) {
+        for slot in replica.slots { removed.noteUnseenWrites(through: replica.log.commit, in: slot) }
     }
 
     /// WATCH has found the key missing.
