@@ -5,6 +5,9 @@ import TorcServing
 
 /// Starts and tracks the cross-slot transactions and cuts that this node coordinates.
 package final class CrossSlotTransactions: CoordinatorPart {
+    /// A failover may use up the whole deadline, and then costs an attempt too.
+    private static let attemptsMin: Int = 3
+    private static let contendedTimeoutsMax: Int = 16
     package struct Counts {
         package var completed: UInt64 = 0
         /// Attempts that lost a reservation, to an older transaction or to a failover.
@@ -41,8 +44,6 @@ package final class CrossSlotTransactions: CoordinatorPart {
     var isIdle: Bool {
         drivers.isEmpty && cuts.isEmpty && pacer.dueAt == nil && coordinator.bundles.isIdle && coordinator.voteRecovery.isIdle
     }
-    /// For how long a transaction that loses conflicts is tried again. It keeps its age, so it wins once the older ones have ended.
-    var conflictPatience: Duration { replicator.settings.requestTimeout * 16 }
     /// When `onTurn` has work.
     var dueAt: Instant? { pollAt.orEarlier(pacer.dueAt) }
     var hasFreeThread: Bool { drivers.count { $0.thread != nil } < Self.threadsMax }
@@ -154,6 +155,17 @@ package final class CrossSlotTransactions: CoordinatorPart {
     // MARK: For the drivers
 
     func noteRun() { counts.runs += 1 }
+
+    /// Whether a transaction that has lost a conflict is tried again. It keeps its age, so it wins once the older ones have ended. But a shard
+    /// without a majority refuses it in the same way, and that is not worth waiting for.
+    func mayRetry(afterAttempts count: Int, in time: Duration) -> Bool {
+        let timeout: Duration = replicator.settings.requestTimeout
+        guard count >= Self.attemptsMin, time >= timeout else { return true }
+        return time < timeout * Self.contendedTimeoutsMax
+            && replicator.configuredReplicas.compactMap(\.configuration).allSatisfy {
+                $0.members.count(where: replicator.isAlive) >= $0.majority
+            }
+    }
 
     func retry(after attempts: Int, _ begin: @escaping () -> Void) {
         counts.retries += 1

@@ -17,8 +17,6 @@ final class CrossSlotDriver {
     /// Followers do not wait for a transaction that is slow or wide. They queue at the slots' leaders instead.
     private static let queueTimeout: Duration = .milliseconds(50)
     private static let queuedSlotsMax: Int = 256
-    /// A long attempt may use up all the time, and a failover may end it.
-    private static let attemptsMin: UInt32 = 3
 
     /// Empty once the clients are answered.
     private var requests: [CrossSlotRequest]
@@ -255,7 +253,7 @@ final class CrossSlotDriver {
         guard stagedSlots.isEmpty || !service.isOneShard else {
             return end(with: .busy("the ring has just become one shard"))
         }
-        guard id.attempt < Self.attemptsMin || replicator.now.since(startedAt) < coordinator.crossSlot.conflictPatience else {
+        guard coordinator.crossSlot.mayRetry(afterAttempts: Int(id.attempt), in: replicator.now.since(startedAt)) else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }
         endAttempt()

@@ -150,7 +150,7 @@ package final class BundleScheduler: CoordinatorPart {
 
     private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
         let time: Duration = elapsed(transaction.since)
-        if case .lost = end, time < coordinator.crossSlot.conflictPatience {
+        if case .lost = end, coordinator.crossSlot.mayRetry(afterAttempts: transaction.attemptCount, in: time) {
             contendedUntil = replicator.now + Self.contentionTime
             return coordinator.crossSlot.retry(after: transaction.attemptCount) { [unowned self] in
                 attempt(transaction, locksFirst: true)
