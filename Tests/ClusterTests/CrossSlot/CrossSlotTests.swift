@@ -190,6 +190,22 @@ final class CrossSlotTests: XCTestCase {
         guard case .busy = read() else { return XCTFail("\(String(describing: read()))") }
     }
 
+    func test_request_behindALineOfShortTransactions_waitsPastItsDeadline() {
+        var ticket = reserve(0).version
+        let line = (6...12).map { ring.send(.crossSlot(fetch(age: $0)), in: slots[0])[0] }
+        let read = ring.send(.get, key: keys[0], in: slots[0], to: ring.followers[0])[0]
+        for next in line {
+            ring.nodes.run(for: .milliseconds(400))
+            _ = ask(.release(ticket), 0)
+            guard case .answer(.fetched(let answer)) = ring.wait(for: next) else {
+                return XCTFail("\(String(describing: next()))")
+            }
+            ticket = answer.ticket
+        }
+        _ = ask(.release(ticket), 0)
+        XCTAssertEqual(ring.wait(for: read), .notFound)
+    }
+
     func test_request_behindATransactionThatWaitsForALongOne_waitsToo() {
         _ = reserve(1)
         let write = ring.send(transaction("set {db1}a 1;set {db2}b 2"), at: .all)[0]
