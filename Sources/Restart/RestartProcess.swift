@@ -11,14 +11,12 @@ struct RestartProcess {
         case failed(String)
     }
 
-    let node: TorcStatus.Node
     private(set) var state: State = .running
     private var pid: pid_t = 0
 
     /// Starts the command. The node's name and address go in variables, so the shell never parses them. Output goes to stderr.
     /// - Parameter readsInput: false for commands that run side by side, which would take each other's input.
     init(_ command: String, for node: TorcStatus.Node, readsInput: Bool) {
-        self.node = node
         let words: [String] = [
             "env", "NODE_ID=\(node.id)", "NODE_HOST=\(node.host)", "NODE_PORT=\(node.address?.port ?? 0)",
             "/bin/sh", "-c", "exec >&2\(readsInput ? "" : " </dev/null"); \(command)",

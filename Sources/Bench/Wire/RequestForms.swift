@@ -2,7 +2,6 @@ import TorcModel
 
 /// The requests of each verb, in one dialect and for values of one size.
 struct RequestForms {
-    let dialect: Dialect
     /// One for each verb, by its raw value; of `rmw` the read.
     private let templates: [RequestTemplate]
     /// The write of `rmw` where what was read is to be there still; the version goes behind it, then `conditionEnd`.
@@ -11,7 +10,6 @@ struct RequestForms {
     static let conditionEnd: StaticString = "\"}\n"
 
     init(_ dialect: Dialect, valueSize: Int, consistency: Consistency, httpField: String = "") {
-        self.dialect = dialect
         templates = Verb.allCases.map { verb in
             switch dialect {
             case .resp: RESPForms.template(verb, valueSize)

@@ -13,12 +13,6 @@ package struct RESPWriter: Sendable {
     }
 
     /// `+…`: no line breaks in it.
-    package mutating func simple(_ text: StaticString) {
-        output.bytes.append(UInt8(ascii: "+"))
-        literal(text)
-        endLine()
-    }
-
     package mutating func simple(_ text: String) {
         output.bytes.append(UInt8(ascii: "+"))
         output.bytes.append(contentsOf: text.utf8)

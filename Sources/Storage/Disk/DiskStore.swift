@@ -79,7 +79,6 @@ package final class DiskStore: Store {
     private(set) var redone: LogRedo?
 
     package let isPersistent = true
-    private let policy: SyncPolicy
     /// Bytes that have come to the log.
     private(set) var logBytes = 0
     /// The same as `WriteBack` counts them.
@@ -149,7 +148,6 @@ package final class DiskStore: Store {
         readLookUps = LookUps(database, on: workers, tuning: tuning, stopsWhenFull: true, wake: wake)
         expiries = opening.expiries
         stretches = Stretches(database, tuning: tuning, wake: wake)
-        self.policy = policy
         do throws(StoreError) {
             if table.isLoading { loader = try TableLoader(table, from: database, stored: opening.stored, wake: wake) }
         } catch {

@@ -14,11 +14,6 @@ package struct ExpiryWindow: Hashable, Sendable {
     /// The last instant at which it may be seen; nil: for ever, since the set may still take effect.
     package let latest: Instant?
 
-    package init(earliest: Instant, latest: Instant?) {
-        self.earliest = earliest
-        self.latest = latest
-    }
-
     /// - Parameters:
     ///   - ttl: a multiple of `resolution`.
     ///   - end: nil: it is not known when the set took effect, or whether it did.

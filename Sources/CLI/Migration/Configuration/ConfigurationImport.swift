@@ -9,7 +9,6 @@ struct ConfigurationImport {
     private let source: SourceConfiguration
     private let settings: SettingsPlan
     private let users: UserConversion
-    private let existing: [SavedUser]
     private let plan: UserPlan
 
     /// Reads both sides, and writes nothing.
@@ -26,7 +25,6 @@ struct ConfigurationImport {
         do throws(CLIError) { if !source.users.isEmpty { existing = try ring.users() } } catch {
             guard error.isDenied, !options.importsUsers else { throw error }
         }
-        self.existing = existing
         users = UserConversion(source, ring: existing)
         plan = UserPlan(
             saved: options.importsUsers ? users.changes : [], existing: existing, operatorName: word(place.user),

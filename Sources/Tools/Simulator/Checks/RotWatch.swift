@@ -60,11 +60,6 @@ struct RotWatch {
         all.filter { $0.slot == slot && $0.repairedAt ?? begin >= begin }
     }
 
-    /// Whether a copy of the shard may have been under repair since `begin`.
-    func overlaps(_ shard: SlotSet, since begin: Instant) -> Bool {
-        all.contains { shard.contains($0.slot) && $0.repairedAt ?? begin >= begin }
-    }
-
     /// Whether a rot in the slot that `report` names explains it.
     func explains(_ report: String, shards: (Slot) -> Set<ShardID>) -> Bool {
         guard report.contains("digest") || report.contains("checksum") else { return false }
