@@ -47,12 +47,12 @@ package final class RDBSpool: @unchecked Sendable {
         if unspooledBytes >= Self.unspooledBytesMax { try spoolRecords() }
     }
 
-    /// Adds a slot's keys once its last page has come, except those that have expired by `time`.
+    /// Adds the keys of a page at a cut, except those that have expired by `time`. Large values follow with the slot's last page.
     package func add(_ page: SlotPiece, at time: Timestamp, where isWanted: (Database) -> Bool = { _ in true }) throws(CLIError) {
-        image.apply(page)
+        func addKey(_ key: DumpedKey, of database: Database) throws(CLIError) { try add(key, in: Int(database.number)) }
+        try image.stream(page, at: time, where: isWanted, addKey)
         guard page.isLast else { return }
-        try image.forEachKey(at: time, where: isWanted) { key, database throws(CLIError) in try add(key, in: Int(database.number))
-        }
+        try image.forEachKey(at: time, where: isWanted, addKey)
         image.clear()
     }
 

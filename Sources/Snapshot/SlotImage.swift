@@ -21,6 +21,8 @@ package final class SlotImage {
     private var pages: Places = [:]
     /// A draft cannot throw when it reads.
     private var failure: CLIError?
+    /// Nil unless `stream` is trying a key, for which no page is read.
+    private var needsPages: Bool?
     private lazy var context: Context = makeContext()
 
     package init(in folder: String? = nil) throws(CLIError) { spool = try Spool(in: folder) }
@@ -32,11 +34,31 @@ package final class SlotImage {
     }
 
     /// - Precondition: the piece is a first page, or one of the same slot.
-    package func apply(_ piece: SlotPiece) {
+    package func apply(_ piece: SlotPiece) { apply(piece) { _, _ throws(Never) in false } }
+
+    /// For the pages of one cut, which override nothing. A key that needs no page goes to `body` at once, and takes no memory.
+    func stream(
+        _ page: SlotPiece, at time: Timestamp, where isWanted: (Database) -> Bool,
+        _ body: (DumpedKey, Database) throws(CLIError) -> Void
+    ) throws(CLIError) {
+        try apply(page) { name, entry throws(CLIError) in
+            guard let database = Database(of: name, in: page.slot) else { return false }
+            guard !entry.isExpired(at: time), isWanted(database) else { return true }
+            needsPages = false
+            defer { needsPages = nil }
+            guard let value = value(of: entry, named: name, in: page.slot, at: time), needsPages == false else { return false }
+            try body(
+                DumpedKey(name: database.key(of: name), payload: DumpPayload.encode(value), expiry: entry.expiry?.milliseconds),
+                database)
+            return true
+        }
+    }
+
+    private func apply<Failure>(_ piece: SlotPiece, except isTaken: ([UInt8], Entry) throws(Failure) -> Bool) throws(Failure) {
         if piece.kind.isFirst { clear() }
         slot = piece.slot
         for name in piece.removed { setPlace(nil, of: name, in: piece.slot) }
-        for item in piece.entries.entries {
+        for item in piece.entries.entries where try !isTaken(item.key, item.entry) {
             let start: Int = spool.end + buffer.bytes.count
             buffer.write(item.key)
             buffer.write(item.entry)
@@ -94,6 +116,7 @@ package final class SlotImage {
     }
 
     private func fill(_ page: DraftEntry, of draft: Draft) {
+        guard needsPages == nil else { return needsPages = true }
         guard let place = pages[Self.fingerprint(of: Array(page.name))] else { return }
         do throws(CLIError) { draft.fill(page, with: try read(place).entry) } catch { failure = error }
     }
