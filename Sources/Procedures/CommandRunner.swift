@@ -14,8 +14,8 @@ package final class CommandRunner: ProcedureRunner {
     }
 
     let lua: Lua
-    /// Functions have an interpreter of their own, so that scripts cannot push a library and its variables out of the cache.
-    let libraries: Lua
+    /// All runners of a node share them.
+    package let libraries: LibraryInterpreters
     /// What PUBLISH answers in a script; the message leaves later.
     package var subscriberCount: (_ channel: [UInt8], _ isSharded: Bool) -> Int = { _, _ in 0 }
     /// Answers a script's command about the node, such as INFO. Nil if scripts cannot call it.
@@ -37,11 +37,11 @@ package final class CommandRunner: ProcedureRunner {
     private var editing: Context?
     private lazy var probing = ProcedureRun(of: self, on: nil)
 
-    package init() { (lua, libraries, gate) = (Lua(), Lua(), nil) }
+    package init() { (lua, libraries, gate) = (Lua(), LibraryInterpreters(), nil) }
 
     /// A runner for the thread of a long command. It reaches the node of `other` through `gate`.
     package init(like other: CommandRunner, behind gate: Gate) {
-        (lua, libraries) = (Lua(bytesMax: Lua.memoryBytesMax), Lua(bytesMax: Lua.memoryBytesMax))
+        (lua, libraries) = (Lua(bytesMax: Lua.memoryBytesMax), other.libraries)
         (self.gate, pieceBytes) = (gate, other.pieceBytes)
         subscriberCount = { [count = other.subscriberCount] channel, isSharded in gate.pass { count(channel, isSharded) } ?? 0 }
         report = { [ask = other.report] kind, command, version in gate.pass { ask(kind, command, version) } ?? nil }

@@ -12,7 +12,8 @@ final class Lua {
     private static let compileMillisecondsMax: UInt32 = 250
     private static let noMemory = RedisFault("OOM no memory for scripts")
 
-    private let bytesMax: Int
+    /// What one run may allocate.
+    var bytesMax: Int { didSet { if let state { torc_lua_limit_memory(state, bytesMax) } } }
     private var state: OpaquePointer?
 
     init(bytesMax: Int = memoryBytesMaxOnLoop) { self.bytesMax = bytesMax }

@@ -17,6 +17,8 @@ extension ProcedureRun {
         // Lua copies its arguments.
         if words.reduce(0, { $0 + $1.count }) > Context.bytesAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
+        let library: LibraryInterpreters.Interpreter? = kind.isFunction ? try takeInterpreter(of: text) : nil
+        defer { library?.handBack() }
         script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false)
         reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
         // A SELECT in a script ends with it.
@@ -24,7 +26,7 @@ extension ProcedureRun {
         defer { (script, context.database) = (nil, database) }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
-        let end = try (kind.isFunction ? runner.libraries : runner.lua).run(
+        let end = try (library?.lua ?? runner.lua).run(
             text, isFunction: kind.isFunction, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)),
             for: self)
         if end.hasExceeded { leaveLoop() }
@@ -35,6 +37,14 @@ extension ProcedureRun {
         }
         beginReply(version)
         context.reply.output.append(end.reply)
+    }
+
+    /// - Returns: nil for a run that waits for locks. Their holder might be waiting for the interpreter.
+    private func takeInterpreter(of function: Script) throws(RedisFault) -> LibraryInterpreters.Interpreter? {
+        if runner.gate != nil, (view as? CrossSlotView)?.mayWaitForLocks == true { return nil }
+        if let interpreter = runner.libraries.take(for: function, behind: runner.gate) { return interpreter }
+        leaveLoop()
+        throw RedisFault(.procedureTooSlow)
     }
 
     /// `redis.call`.

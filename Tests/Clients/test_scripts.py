@@ -1,5 +1,7 @@
 """Of scripts, what a redis-server can't be asked about: a ring, and where Torc differs on purpose."""
+import concurrent.futures
 import hashlib
+import itertools
 import signal
 import time
 import unittest
@@ -45,6 +47,23 @@ class Scripts(unittest.TestCase):
             pipeline.eval(f'return {number}', 1, 'k')
         pipeline.execute()
         self.assertEqual(client.fcall('next', 1, 'k'), first + 1)
+
+    def test_long_calls_share_the_variables_of_their_library_until_it_is_loaded_again(self):
+        text = """#!lua name=slow
+            local n = 0
+            redis.register_function('count', function(_, arguments) for _ = 1, arguments[1] do end n = n + 1 return n end)"""
+        clients = [self.client(1) for _ in range(3)]
+        clients[0].function_load(text)
+        self.addCleanup(clients[0].function_delete, 'slow')
+
+        def count(client): return [client.fcall('count', 1, 'k', rounds) for rounds in [0, 5_000_000] * 5]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            self.assertEqual(sorted(itertools.chain(*pool.map(count, clients))), list(range(1, 31)))
+        self.assertRaises(redis.ResponseError, clients[0].function_load, text)
+        self.assertEqual(clients[0].fcall('count', 1, 'k', 0), 31)
+        for client in (self.client(0), self.client(1)):
+            client.function_load(text, replace=True)
+            self.assertEqual(clients[0].fcall('count', 1, 'k', 0), 1)
 
     def test_a_script_that_returns_an_error_keeps_what_it_wrote(self):
         client, text = self.client(1), "redis.call('SET', 'returned', 'new') return redis.error_reply('no')"

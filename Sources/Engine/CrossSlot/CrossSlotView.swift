@@ -20,6 +20,7 @@ package final class CrossSlotView: SlotView {
     private let settings: CrossSlotRun.Settings
     /// Returns once the entries have been fetched, or with false if they never will be. Nil if the run cannot wait.
     var awaitFetch: ((Misses) -> Bool)?
+    package var mayWaitForLocks: Bool { awaitFetch != nil }
     package private(set) lazy var scanner: CrossSlotScanner = CrossSlotScanner(self)
     /// Why some slot takes no more data, and why a database does not.
     var shortage: String?

@@ -19,7 +19,7 @@ package struct FunctionLibrary {
     package let text: [UInt8]
     package private(set) var name: [UInt8] = []
     package private(set) var functions: [Function] = []
-    private let sha: [UInt8]
+    package let sha: [UInt8]
     /// Functions with the same flags share a script, so a procedure that calls several has the text once.
     private var scripts: [Int: Script] = [:]
 

@@ -54,7 +54,7 @@ package final class FunctionSet {
     package func library(of text: [UInt8], _ runner: CommandRunner) throws(RedisFault) -> FunctionLibrary {
         guard text.count <= Self.bytesMax else { throw Self.tooLarge }
         if let known = libraries.first(where: { $0.text == text }) { return known }
-        return try runner.libraries.load(library: text)
+        return try runner.lua.load(library: text)
     }
 
     /// The libraries in a payload of FUNCTION DUMP.

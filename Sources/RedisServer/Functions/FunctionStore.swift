@@ -34,19 +34,25 @@ final class FunctionStore {
     }
 
     /// Reads the libraries and writes the changed set. If another change came between, it begins again.
-    /// - Parameter isWhole: true if the change replaces everything. It then needs no read, and so works even if a stored library does
-    ///   not load.
-    func change(isWhole: Bool, _ change: @escaping Change, orElse fail: @escaping Failure, _ take: @escaping (Version) -> Void) {
+    /// - Parameters:
+    ///   - isWhole: true if the change replaces everything. It then needs no read, and so works even if a stored library does not load.
+    ///   - loaded: the libraries that it adds. They get new variables before any call can see the change.
+    func change(
+        isWhole: Bool, loading loaded: [FunctionLibrary], _ change: @escaping Change, orElse fail: @escaping Failure,
+        _ take: @escaping (Version) -> Void
+    ) {
         func write(over old: FunctionSet, if expectation: Expectation) {
             let set: FunctionSet
             do throws(RedisFault) { set = try change(old) } catch { return fail(error.outcome) }
-            node.askScriptSlot(Self.write(set, if: expectation), []) { [self] outcome in
-                switch outcome {
-                case .aborted: self.change(isWhole: isWhole, change, orElse: fail, take)
-                case .batch(let version, _, _):
-                    latest = set
-                    take(version)
-                default: fail(outcome)
+            node.resetVariables(of: loaded) { [self] in
+                node.askScriptSlot(Self.write(set, if: expectation), []) { [self] outcome in
+                    switch outcome {
+                    case .aborted: self.change(isWhole: isWhole, loading: loaded, change, orElse: fail, take)
+                    case .batch(let version, _, _):
+                        latest = set
+                        take(version)
+                    default: fail(outcome)
+                    }
                 }
             }
         }

@@ -16,8 +16,11 @@ extension RedisNode {
         func read(_ write: @escaping (FunctionSet, inout RESPWriter) -> Void) {
             functions.read(orElse: { take($0, nil) }) { set in reply { write(set, &$0) } }
         }
-        func change(isWhole: Bool = false, name: [UInt8]? = nil, _ change: @escaping FunctionStore.Change) {
-            functions.change(isWhole: isWhole, change, orElse: { take($0, nil) }) { written in
+        func change(
+            isWhole: Bool = false, loading loaded: [FunctionLibrary] = [], name: [UInt8]? = nil,
+            _ change: @escaping FunctionStore.Change
+        ) {
+            functions.change(isWhole: isWhole, loading: loaded, change, orElse: { take($0, nil) }) { written in
                 reply(written) { if let name { $0.bulk(name) } else { $0.ok() } }
             }
         }
@@ -25,10 +28,12 @@ extension RedisNode {
             switch try FunctionCommand(command) {
             case .load(let text, let replaces):
                 let library: FunctionLibrary = try functions.latest.library(of: text, runner)
-                change(name: library.name) { set throws(RedisFault) in try set.adding([library], replaces: replaces, quote: "'") }
+                change(loading: [library], name: library.name) { set throws(RedisFault) in
+                    try set.adding([library], replaces: replaces, quote: "'")
+                }
             case .restore(let payload, let policy):
                 let libraries: [FunctionLibrary] = try functions.latest.libraries(in: payload, runner)
-                change(isWhole: policy == .flush) { set throws(RedisFault) in
+                change(isWhole: policy == .flush, loading: libraries) { set throws(RedisFault) in
                     try set.adding(libraries, replaces: policy == .replace)
                 }
             case .delete(let name): change { set throws(RedisFault) in try set.removing(name) }
@@ -47,8 +52,24 @@ extension RedisNode {
         }
     }
 
+    /// Gives the libraries new variables at all nodes. Calls `goOn` once, possibly at once.
+    func resetVariables(of libraries: [FunctionLibrary], then goOn: @escaping () -> Void) {
+        guard !libraries.isEmpty else { return goOn() }
+        runner.libraries.reset(libraries.map(\.sha))
+        peers.ask(CommandQuestion(RESPCommand([Array("function".utf8), Array("load".utf8)] + libraries.map(\.sha)))) { _ in goOn()
+        }
+    }
+
+    /// FUNCTION as another node passes it on. LOAD has the SHA-1s of the libraries.
+    func functionRows(for question: CommandQuestion) -> [ReplyRow] {
+        let command: RESPCommand = question.command
+        guard command.count > 2, command.slice(1).means("load") else { return runningFunctions(question.version) }
+        runner.libraries.reset((2..<command.count).map { command[$0] })
+        return []
+    }
+
     /// A row for each function that runs long at this node: its milliseconds, and its `running_script` for FUNCTION STATS.
-    func runningFunctions(_ version: RESPVersion) -> [ReplyRow] {
+    private func runningFunctions(_ version: RESPVersion) -> [ReplyRow] {
         (ring?.runningScripts ?? []).compactMap { procedure, time in
             let calls: [RESPCommand] = procedure.commands.filter { $0.slice(0).means("fcall") || $0.slice(0).means("fcall_ro") }
             guard let call = calls.first, call.count > 1 else { return nil }

@@ -66,9 +66,9 @@ extension RedisNode {
     private func rows(forPeer question: CommandQuestion) throws(RedisFault) -> [ReplyRow] {
         guard case .node(let kind)? = CommandTable.find(question.command.slice(0))?.kind else { return [] }
         switch kind {
-        case .info: return [censusRow] + keyspaceRows
+        case .info: return [censusRow, ReplyRow([Int64(ring?.counts.led ?? 0)], bytes: KeyspaceRows.slotsTag)] + keyspaceRows
         case .script: return scriptRows(for: question.command)
-        case .function: return runningFunctions(question.version)
+        case .function: return functionRows(for: question)
         case .config:
             try configure(forPeer: question.command)
             return []

@@ -229,12 +229,14 @@ bool torc_lua_list(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, void 
     return is_loaded;
 }
 
+// Lua's lexer and libraries count bytes in `int`.
+void torc_lua_limit_memory(torc_lua *lua, size_t bytes_max) { lua->memory_bytes_max = bytes_max < INT_MAX ? bytes_max : INT_MAX; }
+
 torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max) {
     torc_lua *lua = calloc(1, sizeof *lua);
     if (!lua) return NULL;
     lua->milliseconds_max = milliseconds_max;
-    // Lua's lexer and libraries count bytes in `int`.
-    lua->memory_bytes_max = memory_bytes_max < INT_MAX ? memory_bytes_max : INT_MAX;
+    torc_lua_limit_memory(lua, memory_bytes_max);
     lua->reply_bytes_max = reply_bytes_max;
     if (open_state(lua)) return lua;
     free(lua);

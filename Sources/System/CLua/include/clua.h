@@ -43,6 +43,7 @@ typedef struct {
 
 // `milliseconds_max` bounds the processor time of compiling a script; how long it runs is the host's matter. NULL: no memory.
 torc_lua *torc_lua_new(uint32_t milliseconds_max, size_t memory_bytes_max, size_t reply_bytes_max);
+void torc_lua_limit_memory(torc_lua *lua, size_t bytes_max);
 void torc_lua_free(torc_lua *lua);
 size_t torc_lua_memory(const torc_lua *lua);
 
