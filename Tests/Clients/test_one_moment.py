@@ -65,10 +65,54 @@ class OneMoment(unittest.TestCase):
         first = ring.nodes[0]
         self.assertEqual(first.ask('MSET', *itertools.chain(*zip(ACCOUNTS, ACCOUNTS))), ('+', b'OK'))
         with stopped(*ring.nodes[2:]):
-            for command in (['KEYS', '*'], ['DBSIZE'], ['FLUSHALL']): self.assertEqual(first.ask(*command)[0], '-', command)
+            for command in (['KEYS', '*'], ['DBSIZE'], ['FLUSHALL'], ['INFO', 'keyspace']):
+                self.assertEqual(first.ask(*command)[0], '-', command)
+            self.assertIn(b'keyspace_complete:0', first.ask('INFO', 'all')[1])
             with self.assertRaisesRegex(urllib.error.HTTPError, '503'):
                 urllib.request.urlopen(f'http://{first.address[0]}:{first.address[1]}/kv', timeout=30)
         until(lambda: first.ask('DBSIZE') == (':', b'50'), 60, 'nothing was flushed')
+
+    def test_info_keyspace_waits_for_a_failover(self):
+        ring = Ring(settings.binaries, 3)
+        self.addCleanup(ring.close)
+        leader = ring.leader('a')
+        client = self.enterContext(redis.Redis(*next(node for node in ring.nodes if node is not leader).address))
+        client.mset(dict.fromkeys(ACCOUNTS, 1))
+        self.assertEqual(client.info('all')['keyspace_complete'], 1)
+        leader.end()
+        self.assertEqual(client.info('keyspace')['db0']['keys'], len(ACCOUNTS))
+
+    def test_a_flush_in_cluster_mode_empties_one_node_at_one_moment(self):
+        ring = Ring(settings.binaries, 3, '-redis-cluster')
+        self.addCleanup(ring.close)
+        ring.await_settled()
+        leader = ring.leader('t')
+        writer, client = (self.enterContext(redis.Redis(*leader.address)) for _ in range(2))
+        others = [self.enterContext(redis.Redis(*node.address)) for node in ring.nodes if node is not leader]
+        client.mset(dict.fromkeys(ACCOUNTS, 1))
+        counts, numbers = [other.dbsize() for other in others], itertools.count()
+        self.assertNotIn(0, counts)
+        with repeating(lambda: writer.mset({f'{{t}}{kind}:{number}': 1 for number in [next(numbers)] for kind in 'az'})) as await_rounds:
+            for flush in [client.flushdb, client.flushall] * 2:
+                client.mset({f'{{t}}m:{number}': 1 for number in range(5_000)})
+                flush()
+                await_rounds(2)
+                kept = client.eval("return redis.call('KEYS', '{t}*')", 1, 't')
+                self.assertEqual(*({key[5:] for key in kept if key[3:4] == kind} for kind in (b'a', b'z')))
+                self.assertEqual([key for key in kept if key[3:4] == b'm'], [])
+        client.flushall()
+        self.assertEqual([node.dbsize() for node in (client, *others)], [0, *counts])
+        self.assertEqual(leader.ask('FLUSHALL', 'NOW'), ('-', b'ERR syntax error'))
+
+    def test_a_blocked_client_is_served_before_a_transaction_across_shards(self):
+        pusher, waiter = self.client(), self.client(2).connection_pool.get_connection()
+        for number, key in enumerate(ACCOUNTS[:12]):
+            waiter.send_command('BLPOP', key, 5)
+            until(lambda: self.client(2).info('clients')['clients_blocked_here'] == 1, 20, 'it is blocked')
+            # Its node has told the leader of it before this write.
+            self.client(2).delete(key)
+            replies = pusher.pipeline(transaction=False).rpush(key, 'job').lmove(key, f'taken:{number}').execute()
+            self.assertEqual((replies, waiter.read_response()), ([1, None], [key.encode(), b'job']))
 
     def test_info_counts_changes_since_the_last_save(self):
         ring = Ring(settings.binaries, 3, storage='rocksdb')

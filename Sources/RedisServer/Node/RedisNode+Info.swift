@@ -11,13 +11,9 @@ extension RedisNode {
         InfoSection.asked(by: command, among: sections(asReplica: asReplica)).map(\.text).joined(separator: "\r\n")
     }
 
-    static func namesKeyspace(_ command: RESPCommand) -> Bool {
-        (1..<command.count).contains { ["keyspace", "all", "everything"].contains(command.slice($0).text.lowercased()) }
-    }
-
     func showsOtherNodes(_ command: RESPCommand) -> Bool {
         let asked: [InfoSection] = InfoSection.asked(by: command, among: sections(asReplica: false))
-        return asked.contains { $0.name == "Clients" || $0.name == "Keyspace" } || showsEviction(asked)
+        return asked.contains { ["Clients", "Keyspace", "Torc"].contains($0.name) } || showsEviction(asked)
     }
 
     private func sections(asReplica: Bool) -> [InfoSection] {

@@ -159,6 +159,7 @@ extension RedisNode {
             ("keys_held", "\(counts.keys)"), ("keys_led", "\(keysLed)"), ("bytes_held", "\(counts.bytes)"),
             ("slots_unsettled", "\(ring.slotsUnsettled)"), ("ring_nodes", "\(ring.nodes.count)"),
             ("ring_nodes_alive", "\(ring.nodes.count { ring.isAlive($0.node) })"), ("ring_replicas", "\(ring.replicas)"),
+            ("keyspace_complete", redirects || census.countsAllSlots ? "1" : "0"),
         ]
     }
 

@@ -5,6 +5,8 @@ import TorcServing
 enum KeyspaceRows {
     /// Tells these rows from the others of the census. It is on the wire: do not change it.
     static let tag: [UInt8] = Array("db".utf8)
+    /// That of the row with the number of slots that they cover.
+    static let slotsTag: [UInt8] = Array("slots".utf8)
 
     static func row(of database: Database, _ counts: KeyCounts, averageTTL: UInt64) -> ReplyRow {
         let numbers: [UInt64] = [UInt64(database.number), counts.keys, counts.expiring, averageTTL]

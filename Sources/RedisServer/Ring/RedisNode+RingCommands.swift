@@ -16,7 +16,12 @@ extension RedisNode {
         if let question = censusQuestion(for: kind, command) {
             let asReplica: Bool = conversation.session.isOfReplica
             return .ring(
-                RingQuery(question: question, hasEffect: false) { [self] in $1.text(information(command, asReplica: asReplica)) })
+                RingQuery(question: question, hasEffect: false) { [self] _, writer throws(RedisFault) in
+                    guard question != ClientCensus.wholeKeyspaceQuestion || census.countsAllSlots else {
+                        throw RedisFault(.unavailable("a shard has no leader, so its keys cannot be counted")).withoutRetry
+                    }
+                    writer.text(information(command, asReplica: asReplica))
+                })
         }
         guard let kind = RingCommand(kind, command) else { return nil }
         let question: CommandQuestion = CommandQuestion(command, conversation.session.version)
@@ -37,6 +42,7 @@ extension RedisNode {
         switch question {
         case ClientCensus.question: census.refresh { take([]) }
         case ClientCensus.keyspaceQuestion: census.refreshFully { take([]) }
+        case ClientCensus.wholeKeyspaceQuestion: census.awaitAllSlots { take([]) }
         default: peers.ask(question, take)
         }
     }
@@ -49,8 +55,11 @@ extension RedisNode {
     }
 
     private func censusQuestion(for kind: NodeCommand, _ command: RESPCommand) -> CommandQuestion? {
-        guard kind == .info, answersForRing, showsOtherNodes(command) else { return nil }
-        return Self.namesKeyspace(command) ? ClientCensus.keyspaceQuestion : ClientCensus.question
+        guard kind == .info, !redirects else { return nil }
+        let names: [String] = (1..<command.count).map { command.slice($0).text.lowercased() }
+        if names.contains("keyspace"), answersForRing || !census.countsAllSlots { return ClientCensus.wholeKeyspaceQuestion }
+        guard answersForRing, showsOtherNodes(command) else { return nil }
+        return names.contains("all") || names.contains("everything") ? ClientCensus.keyspaceQuestion : ClientCensus.question
     }
 
     /// This node's rows for another node. Rows that would overflow a frame are left out.
