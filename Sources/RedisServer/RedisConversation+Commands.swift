@@ -96,6 +96,7 @@ extension RedisConversation {
     func serve(_ command: RESPCommand, _ writer: inout RESPWriter) {
         guard case .node(let kind)? = CommandTable.find(command)?.kind else { return }
         do throws(RedisFault) {
+            if case .publish = kind { redis.channels.router?.publishesAfterCommits = true }
             if kind == .waitForSync { return try redis.writeSyncState(command, of: self, &writer) }
             switch try redis.take(kind, command, of: self, &writer) {
             case .answered, .closing: break

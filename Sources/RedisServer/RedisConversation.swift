@@ -233,6 +233,7 @@ final class RedisConversation: Conversation {
         guard let open = answers.waiting(sequence) else { return }
         let sentCount: UInt64? = redis.channels.router?.sentCount
         defer { awaitDelivery(since: sentCount) }
+        redis.noteLostMessages(of: open, outcome)
         if outcome.isTransientFailure, retries.fail(open, sequence, with: outcome) { return }
         switch open {
         case .get(let slot, let version):

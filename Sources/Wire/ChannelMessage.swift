@@ -15,6 +15,8 @@ package enum ChannelMessage: Equatable, Sendable {
     case gap
     /// The publishers of the sender's latest publications have been answered without waiting for the receiver.
     case overdue
+    /// Whether the sender publishes for scripts or transactions, after their commit. Its death could lose such a message.
+    case publishesAfterCommits(Bool)
 }
 
 /// The numbers are on the wire: do not change them.
@@ -37,6 +39,9 @@ extension ChannelMessage: WireFormat {
             writer.write(number)
         case .gap: writer.write(UInt8(5))
         case .overdue: writer.write(UInt8(6))
+        case .publishesAfterCommits(let does):
+            writer.write(UInt8(7))
+            writer.write(does)
         }
     }
 
@@ -51,6 +56,7 @@ extension ChannelMessage: WireFormat {
         case 4: self = .heard(try reader.readUInt64())
         case 5: self = .gap
         case 6: self = .overdue
+        case 7: self = .publishesAfterCommits(try reader.readBool())
         default: throw .invalid("word of channels")
         }
     }

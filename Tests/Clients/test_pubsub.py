@@ -297,6 +297,19 @@ class WithFaults(Case):
         self.assertEqual(sorted(message[2] for message in subscriber.hear(len(keys))), keys)
         self.assertEqual(run(torc, 20)[1].splitlines()[:4], ['replicas=3', f'{EVENTS}=xE', 'read-leases=no', 'db0=sharded'])
 
+    def test_the_death_of_a_node_whose_scripts_publish_closes_subscribers_and_its_stop_does_not(self):
+        ring = Ring(settings.binaries, 3, storage='rocksdb')
+        self.addCleanup(ring.close)
+        here, there = ring.nodes[:2]
+        news = self.client(here, 'SUBSCRIBE news')
+        for how in (signal.SIGTERM, signal.SIGKILL):
+            until(lambda: value(there.ask('PUBSUB', 'NUMSUB', 'news'))[1] == 1, 10, 'it knows the subscriber')
+            self.assertEqual(value(there.ask('EVAL', "redis.call('INCR', KEYS[1]) return redis.call('PUBLISH', 'news', 'm')", 1, 'k')), 1)
+            self.assertEqual(news.hear(1)[0][2], b'm')
+            there.end(how)
+            there.start(here).await_ready()
+        self.assertEqual(news.raw(count=1), [CLOSED])
+
     def test_a_failover_closes_the_subscribers_of_events_and_no_others(self):
         ring = Ring(settings.binaries, 3)
         self.addCleanup(ring.close)

@@ -94,6 +94,7 @@ extension RingNode {
         phase = .over
         exitCode = code
         replicator.epochs.reportReconfigurations(quietFor: .zero)
+        if code == 0, coordinator.isIdle { channels.publishesAfterCommits = false }
         replicator.endTurnEarly()
         host.nodeEnded(code: code)
     }

@@ -12,6 +12,7 @@ import TorcWire
 /// - A publisher is answered once the subscribers' nodes have its message, so later publishers come after it. A node that is too slow for that is
 ///   told, and closes its subscribers if it may have mixed up two nodes' messages.
 /// - A node that may have missed a message is told so, as soon as there is a link to it. It then closes its subscribers.
+/// - A node that publishes for scripts could not say so after its death. So the end of its link counts as a missed message.
 /// - A peer's state belongs to the current link. A new link starts with a full exchange of subscriptions.
 /// - No client waits for a silent peer longer than `ChannelPeer.timeoutTicks`.
 package final class ChannelRouter {
@@ -53,6 +54,13 @@ package final class ChannelRouter {
     private var publishedCount: UInt64 = 0
     /// The tick of the latest publication at this node.
     private var publishedAt: Int?
+    /// True once this node has published for a script or transaction, until it stops with none under way.
+    package var publishesAfterCommits: Bool = false {
+        didSet {
+            guard publishesAfterCommits != oldValue else { return }
+            for peer in peers.values { peer.send(.publishesAfterCommits(publishesAfterCommits), size: 0) }
+        }
+    }
     /// Rises with each publication that is sent to another node.
     package private(set) var sentCount: UInt64 = 0
     /// For each node whose link has closed, how many messages had been published before the first that it may have missed.
@@ -134,6 +142,14 @@ package final class ChannelRouter {
         resumeWaiting()
     }
 
+    /// A script or transaction may have committed, and this node will never learn of its messages.
+    package func onUnknownCommit() {
+        guard publishesAfterCommits else { return }
+        publishedCount += 1
+        for peer in peers.values { peer.reportGap() }
+        onGap()
+    }
+
     /// Whether a message of another origin may have been delivered ahead of the peer's overdue ones.
     private func mayHaveOvertaken(_ peer: ChannelPeer) -> Bool {
         ([publishedAt] + peers.values.filter { $0 !== peer }.map(\.heardAt)).contains {
@@ -169,6 +185,7 @@ package final class ChannelRouter {
         peers[node] = peer
         if let before = unlinked[node], before < publishedCount { peer.reportGap() }
         unlinked[node] = nil
+        if publishesAfterCommits { peer.send(.publishesAfterCommits(true), size: 0) }
         if has(.forgetSubscriptions) { return }
         for (topic, subscribers) in own.all { sendInterest(peer, topic, subscribers) }
         if expected[node] != nil { peer.mark() }
@@ -188,6 +205,7 @@ package final class ChannelRouter {
         // Most of so many are gateways that will never return.
         if unlinked.values.count >= Self.unlinkedMax { unlinked = NodeTable() }
         (peers[node], unlinked[node]) = (nil, peer.lacksPublications ? 0 : publishedCount)
+        if peer.publishesAfterCommits { onGap() }
     }
 
     package func onMessage(_ message: ChannelMessage, from node: NodeID) {
@@ -203,6 +221,7 @@ package final class ChannelRouter {
         case .publication(let channel, let payload):
             if channel.kind != .monitor { peer.heardAt = ticks }
             payload.withUnsafeBytes { onPublication(channel, $0) }
+        case .publishesAfterCommits(let does): peer.publishesAfterCommits = does
         case .overdue: if mayHaveOvertaken(peer) { onGap() }
         case .gap: if expected[node] == nil { onGap() }
         case .mark(let number): outbox.send(.channels(.heard(number)), to: node)

@@ -86,6 +86,7 @@ package final class Coordinator: LocalCoordinator {
     }
 
     package var requestsInFlight: Int { inFlight.count + reserved }
+    package var isIdle: Bool { requestsInFlight == 0 && crossSlot.isIdle }
     var hasRoom: Bool { requestsInFlight < Limits.requestsInFlightMax }
     /// True if just enough room is left for one request from every connection.
     package var isNearlyFull: Bool { requestsInFlight >= Limits.requestsInFlightMax / 4 * 3 }

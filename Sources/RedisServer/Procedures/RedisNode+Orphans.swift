@@ -27,6 +27,7 @@ extension RedisNode {
     }
 
     private func completeOrphan(_ open: RedisConversation.Open, with outcome: Outcome) {
+        noteLostMessages(of: open, outcome)
         var unheard = RESPWriter(.two)
         let now = Timestamp(milliseconds: 0)
         switch open {
@@ -68,7 +69,23 @@ extension RedisNode {
     }
 
     private func publishOnly(_ command: RESPCommand, _ writer: inout RESPWriter) {
-        if case .node(.publish(let kind))? = CommandTable.find(command.slice(0))?.kind { try? publish(kind, command, &writer) }
+        guard case .node(.publish(let kind))? = CommandTable.find(command.slice(0))?.kind else { return }
+        channels.router?.publishesAfterCommits = true
+        try? publish(kind, command, &writer)
+    }
+
+    /// Tells the subscribers if a request may have committed messages that this node cannot publish.
+    func noteLostMessages(of open: RedisConversation.Open, _ outcome: Outcome) {
+        guard case .unknown = outcome else { return }
+        let mayPublish: Bool =
+            switch open {
+            case .procedure(let prepared, _, _):
+                prepared.call.transaction?.publishes == true || !prepared.procedure.scripts.isEmpty
+            case .series(let series): !series.procedure.scripts.isEmpty
+            case .bundle, .command(_, _, publishes: true): true
+            default: false
+            }
+        if mayPublish { channels.router?.onUnknownCommit() }
     }
 }
 

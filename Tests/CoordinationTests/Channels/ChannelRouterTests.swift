@@ -157,6 +157,30 @@ final class ChannelRouterTests: XCTestCase {
         XCTAssertEqual(answered, 2)
     }
 
+    func test_endOfALink_isAGap_onlyWhileThePeerPublishesAfterCommits() throws {
+        for (changes, isGap) in [([], false), ([true], true), ([true, false], false)] {
+            let (here, there) = try linked()
+            var gaps = 0
+            there.router.onGap = { gaps += 1 }
+            for change in changes { here.router.publishesAfterCommits = change }
+            here.pass(to: there)
+            there.router.onLinkClosed(with: here.id)
+            XCTAssertEqual(gaps, isGap ? 1 : 0, "\(changes)")
+        }
+    }
+
+    func test_unknownCommit_isAGapEverywhere_onceScriptsHavePublished() throws {
+        let (here, there) = try linked()
+        var gaps: [NodeID] = []
+        for end in [here, there] { end.router.onGap = { [id = end.id] in gaps.append(id) } }
+        for hasPublished in [false, true] {
+            here.router.publishesAfterCommits = hasPublished
+            here.router.onUnknownCommit()
+            here.pass(to: there)
+            XCTAssertEqual(gaps, hasPublished ? [here.id, there.id] : [])
+        }
+    }
+
     func test_overdueMessage_isAGap_onlyWhereAnotherMayHaveOvertakenIt() throws {
         for isOvertaken in [false, true] {
             let (here, there) = try linked()
