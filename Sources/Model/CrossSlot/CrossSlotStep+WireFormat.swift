@@ -112,7 +112,9 @@ extension SlotFetch: WireFormat {
             writer.write(database.number)
             writer.write(database == .zeroInOneSlot)
         }
-        for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, span != nil] { writer.write(flag) }
+        for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, isOfWokenClient, span != nil] {
+            writer.write(flag)
+        }
         guard let span else { return }
         writer.write(span.epoch)
         writer.write(UInt16(span.indices.lowerBound))
@@ -138,7 +140,7 @@ extension SlotFetch: WireFormat {
         default: throw .invalid("walk")
         }
         (isShared, locksSlot, runsScript) = try (reader.readBool(), reader.readBool(), reader.readBool())
-        (wantsUses, isInspection) = try (reader.readBool(), reader.readBool())
+        (wantsUses, isInspection, isOfWokenClient) = try (reader.readBool(), reader.readBool(), reader.readBool())
         guard try reader.readBool() else { return }
         let (epoch, first, count): (Epoch, Int, Int) = try (reader.read(), Int(reader.readUInt16()), Int(reader.readUInt16()))
         guard first + count <= Slot.count else { throw .invalid("span of slots") }

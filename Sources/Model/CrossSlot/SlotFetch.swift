@@ -50,6 +50,8 @@ package struct SlotFetch: Equatable, Sendable {
     package var wantsUses: Bool = false
     /// True if the fetch does not count as a use of its keys.
     package var isInspection: Bool = false
+    /// True if it is for a blocked command that has been woken. It does not wait for other blocked clients.
+    package var isOfWokenClient: Bool = false
     /// The fetch goes to the shard's lowest slot then, and has no names.
     package var span: Span?
 

@@ -95,7 +95,9 @@ package final class Admission: ServingPart {
             found.subtract(.waiters)
         }
         if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
-        if case .promise(let queues) = awaited, queues.isPromised, queues.holdsRequests { return .waitForTurn }
+        if case .promise(let queues) = awaited, queues.isPromised, queues.holdsRequests, !request.operation.isStep {
+            return .waitForTurn
+        }
         if hasPartialLocks(replica, found) || request.operation.isStep {
             let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)
             let isHeld: Bool =

@@ -42,8 +42,9 @@ final class Promises: AwaitedKeys {
         additions.removeAll(keepingCapacity: true)
     }
 
-    /// The promised key that a write other than a procedure would change.
+    /// The promised key that a request other than a procedure would change or lock.
     func obstacle(to request: ForwardedRequest) -> KeyQueues? {
+        if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot) }
         let names: [[UInt8]] =
             switch request.operation {
             case .write: [request.key]
@@ -53,6 +54,13 @@ final class Promises: AwaitedKeys {
         return names.lazy.compactMap { [clients] name in
             clients.queues(named: name, in: Database(of: name, in: request.slot) == .zero ? Slot(key: name) : request.slot)
         }.first(where: \.isPromised)
+    }
+
+    /// A transaction may hold locks that keep a waiter from being woken. So it waits only for those that are awake.
+    private func obstacle(to fetch: SlotFetch, in slot: Slot) -> KeyQueues? {
+        guard !fetch.isOfWokenClient, clients.areAny(in: slot), !clients.has(.overtakeWaiters) else { return nil }
+        if clients.isAnyDue { clients.wakeWaiters() }
+        return fetch.names.lazy.compactMap { [clients] in clients.queues(named: $0, in: slot) }.first { $0.awakeCount > 0 }
     }
 
     /// Call this when a key may no longer be promised.
