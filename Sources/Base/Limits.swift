@@ -51,7 +51,7 @@ package enum Limits {
     package static let countedBytesMax: Int = 32 * 1024 * 1024
     /// Committed entries that a node keeps for peers that are away, unless it has a large shard (`Backlog`).
     package static let backlogBytesMax = 64 * 1024 * 1024
-    /// Values that a primary holds for reads that wait for their majority; then `busy`.
+    /// Values that a primary holds for reads that wait for their majority. Further reads wait.
     package static let heldReadBytesMax = 256 * 1024 * 1024
     /// The pending writes of a shard. Even a short append logs the whole value.
     package static let pendingBytesPerSlotMax = 128 * 1024 * 1024

@@ -44,6 +44,7 @@ extension Admission {
     func isBlocked(_ request: ForwardedRequest, in replica: Replica, by found: Obstacles) -> Bool {
         if has(.servePastLongCommands), case .write = request.operation, !found.contains(.storedLock) { return false }
         if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request) }
+        if readPath.isFull, !request.operation.isWrite, !request.operation.isStep { return true }
         if !replicator.acceptsAllData, mayAddData(request.operation), replicator.capacity.expectsSpace(in: replica) {
             return true
         }

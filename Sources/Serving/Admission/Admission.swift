@@ -339,6 +339,7 @@ package final class Admission: ServingPart {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
+        if readPath.isFull { return .busy("too many large reads are under way") }
         if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.shard) are under way") }
         return .busy(
             stuckReason(replica) ?? lockReason(in: slot, replica)

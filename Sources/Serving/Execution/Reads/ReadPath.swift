@@ -18,6 +18,9 @@ package final class ReadPath: ServingPart {
         super.init(replicator)
     }
 
+    /// True if further reads have to wait until some results have left.
+    var isFull: Bool { reads.bytes >= Limits.heldReadBytesMax }
+
     func hurry() { isDue = true }
     func onCommit() { isDue = isDue || reads.hasOthers || hasLateGroups }
 
@@ -198,9 +201,6 @@ package final class ReadPath: ServingPart {
             if backupCuts.mustMark(for: request, replica) { backupCuts.mark(replica, at: cut) }
         }
         let isEarly: Bool = earlyAnswers.allows(request, in: replica)
-        guard reads.bytes < Limits.heldReadBytesMax else {
-            return responder.respond(.outcome(.busy("too many large reads are under way")), to: request.number, at: origin)
-        }
         var joined: JoinedRead?
         let attempt: Outcome?? = cold.attempt(if: isAttempt) {
             let outcome: Outcome? = snapshot(for: request, of: replica)
@@ -240,6 +240,8 @@ package final class ReadPath: ServingPart {
         isDue = false
         hasLateGroups = inPlace.settle()
         guard !reads.isEmpty else { return }
+        let wasFull: Bool = isFull
+        defer { if wasFull, !isFull { admission.resumeBlocked() } }
         reads.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { read in
             let replica = read.replica
             guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed

@@ -123,6 +123,18 @@ final class ProcedureTests: XCTestCase {
         #endif
     }
 
+    func test_reads_beyondTheLimitOnHeldResults_wait_andAreAllAnswered() {
+        let (key, size) = (database.name(of: [1]), 1 << 20)
+        submit(.set(value: [UInt8](repeating: 1, count: size), ttlMilliseconds: nil), key: key, at: hosts[0])
+        XCTAssertNotNil(outcome())
+        let tokens = UInt64(10_000)...UInt64(10_020 + Limits.heldReadBytesMax / size)
+        nodes.turn(hosts[0]) { node in
+            for token in tokens { node.coordinator.submit(.get, key: key, slot: slot, consistency: .quorum, token: token) }
+        }
+        nodes.run(until: { tokens.allSatisfy { hosts[0].answers[$0] != nil } }, within: .seconds(4))
+        XCTAssertEqual(tokens.count { if case .found? = hosts[0].answers[$0] { true } else { false } }, tokens.count)
+    }
+
     func test_burstOfJobs_wakesAllWaitersThatItServes_atOnce() {
         let tokens = (0..<30).map { number in
             submit(commands("blpop q 0"), at: hosts[number % 3])
