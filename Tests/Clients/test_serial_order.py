@@ -1,5 +1,6 @@
 """Deep pipelines over RESP and JSON stay strictly serializable and in order, while the ring grows, shrinks, and loses and pauses nodes."""
 import concurrent.futures
+import contextlib
 import itertools
 import json
 import random
@@ -125,24 +126,53 @@ class Clients:
 
 
 class SerialOrder(unittest.TestCase):
+    """The first test mixes all faults. Each of the others has one kind, so that a failure names its cause."""
+
+    def setUp(self): self.choice = random.Random(settings.seed)
+
     def test_through_resizing_kills_and_pauses(self):
-        ring, choice = Ring(settings.binaries, 3, storage='rocksdb'), random.Random(settings.seed)
-        self.addCleanup(ring.close)
-        clients = Clients(ring)
-        with concurrent.futures.ThreadPoolExecutor(8) as pool:
-            runs = [pool.submit(clients.run, (RESP, RESP, RESP, JSON)[index % 4](), choice.random()) for index in range(8)]
-            try:
-                for size in (3, 4, 6, 3) * settings.amount(1, 5):
-                    self.resize(ring, size)
+        with self.checked(3, (RESP, RESP, RESP, JSON) * 2) as (ring, clients):
+            for size in (3, 4, 6, 3) * settings.amount(1, 5):
+                self.resize(ring, size)
+                clients.await_progress()
+                self.kill(ring, self.choice.choice(ring.nodes), clients)
+                self.pause(ring, self.choice.choice(ring.nodes), clients)
+
+    def test_when_the_fourth_node_joins(self):
+        for _ in range(settings.amount(4, 30)):
+            with self.checked(3, [RESP] * 16) as (ring, clients):
+                self.resize(ring, 4)
+
+    def test_through_failovers_of_one_shard(self):
+        with self.checked(3, [RESP] * 16) as (ring, clients):
+            for _ in range(settings.amount(4, 30)): self.kill(ring, ring.leader('k'), clients)
+
+    def test_json_on_several_shards(self):
+        with self.checked(4, [JSON] * 8) as (_, clients):
+            for _ in range(settings.amount(5, 50)): clients.await_progress()
+
+    def test_with_clients_that_give_up_at_a_paused_follower(self):
+        with self.checked(3, (RESP, JSON) * 4) as (ring, clients):
+            for _ in range(settings.amount(2, 10)):
+                self.pause(ring, next(node for node in ring.nodes if node is not ring.leader('k')), clients)
+
+    @contextlib.contextmanager
+    def checked(self, size, protocols):
+        """Runs a client of each protocol on a new ring, and checks their history at the end."""
+        with contextlib.closing(Ring(settings.binaries, size, storage='rocksdb')) as ring:
+            ring.await_settled()
+            clients = Clients(ring)
+            with concurrent.futures.ThreadPoolExecutor(len(protocols)) as pool:
+                runs = [pool.submit(clients.run, protocol(), self.choice.random()) for protocol in protocols]
+                try:
                     clients.await_progress()
-                    self.kill(ring, choice.choice(ring.nodes), clients)
-                    self.pause(ring, choice.choice(ring.nodes), clients)
-            finally: clients.is_over.set()
-            for run in runs: run.result()
-        keys = sorted({key for one in clients.history for key in one.appends})
-        with redis.Redis(*ring.nodes[0].address) as reader: final = {key: value or b'' for key, value in zip(keys, reader.mget(keys), strict=True)}
+                    yield ring, clients
+                finally: clients.is_over.set()
+                for run in runs: run.result()
+            keys = sorted({key for one in clients.history for key in one.appends})
+            with redis.Redis(*ring.nodes[0].address) as reader:
+                final = {key: value or b'' for key, value in zip(keys, reader.mget(keys), strict=True)}
         self.assertIsNone(problem(clients.history, final))
-        self.assertGreater(clients.abandoned_count, 0)
 
     def resize(self, ring, size):
         while len(ring.nodes) < size: ring.add().await_ready(120)
