@@ -70,8 +70,7 @@ final class QueryWireFormatTests: XCTestCase {
             try check(
                 TorcModel.Operation.query(
                     .keys(
-                        after: one([nil, bytes()]), countMax: UInt32(truncatingIfNeeded: random.next()),
-                        withExpired: one([true, false]))))
+                        after: one([nil, bytes()]), countMax: UInt32(truncatingIfNeeded: random.next()))))
             try check(TorcModel.Operation.query(.holders(version())))
             try check(TorcModel.Operation.query(.place(KeyMark(hash: random.next()), after: one([nil, bytes()]))))
             try check(TorcModel.Operation.query(.randomKey))

@@ -29,7 +29,8 @@ package final class RingWalk {
 
     package static let windowMax = 128
     private unowned let asker: any SlotAsker
-    private let scope: WalkScope
+    /// Nil for a database 0 that spans the ring.
+    private let onlySlot: Slot?
     private let pageMax: UInt32
     private var position: Position
     /// The pages requested ahead, by slot; nil while in flight.
@@ -48,12 +49,13 @@ package final class RingWalk {
     ///   - pageMax: the most keys in a page.
     ///   - window: how many slots are queried at a time, at first.
     package init(
-        _ asker: any SlotAsker, over scope: WalkScope = .databaseZero, from position: Position, pageMax: Int, window: Int = 8
+        _ asker: any SlotAsker, over database: Database = .zero, from position: Position, pageMax: Int, window: Int = 8
     ) {
         self.window = window
         self.asker = asker
-        self.scope = scope
-        self.position = scope.slots.contains(position.slot) ? position : Position(slot: scope.slots.lowerBound)
+        onlySlot = database.slot
+        let slots: Range<Int> = database.slot.map { $0.index..<$0.index + 1 } ?? 0..<Slot.count
+        self.position = slots.contains(position.slot) ? position : Position(slot: slots.lowerBound)
         self.pageMax = UInt32(clamping: pageMax)
         asked = self.position.slot
     }
@@ -106,7 +108,7 @@ package final class RingWalk {
         while !isOver, pages.count < window, let slot = Slot(asked) {
             asked = self.slot(after: slot.index)
             let after: [UInt8]? = slot.index == position.slot ? position.after : nil
-            if scope.includes(slot, for: asker) || after != nil {
+            if onlySlot != nil || asker.walksOver(slot) || after != nil {
                 ask(slot.index, after: after)
             } else {
                 pages[slot.index] = .some(.answer(.keys([], after: nil, total: 0)))
@@ -116,14 +118,16 @@ package final class RingWalk {
 
     /// `Slot.count` at the end of the walk.
     private func slot(after index: Int) -> Int {
-        guard index + 1 < scope.slots.upperBound else { return Slot.count }
+        guard onlySlot == nil, index + 1 < Slot.count else { return Slot.count }
         return candidates.map { $0.first(from: index + 1)?.index ?? Slot.count } ?? index + 1
     }
 
     private func ask(_ number: Int, after: [UInt8]?) {
         guard let slot = Slot(number) else { return }
         pages[number] = .some(nil)
-        asker.ask(scope.page(after: after, countMax: pageMax, withExpired: false), of: slot) { [self] outcome in
+        let query: SlotQuery =
+            onlySlot == nil ? .keys(after: after, countMax: pageMax) : .names(.database, after: after, countMax: pageMax)
+        asker.ask(query, of: slot) { [self] outcome in
             guard !isOver else { return }
             pages[number] = .some(outcome)
             handlePages()

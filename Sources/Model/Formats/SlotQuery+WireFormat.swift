@@ -6,11 +6,10 @@ extension SlotQuery: WireFormat {
         case .entries(let keys):
             writer.write(UInt8(1))
             writer.write(keys: keys)
-        case .keys(let after, let countMax, let withExpired):
+        case .keys(let after, let countMax):
             writer.write(UInt8(2))
             writer.write(after)
             writer.write(countMax)
-            writer.write(withExpired)
         case .holders(let version):
             writer.write(UInt8(3))
             writer.write(version)
@@ -32,12 +31,11 @@ extension SlotQuery: WireFormat {
             writer.write(cut)
         case .openCut: writer.write(UInt8(23))
         case .closeCut(let number): writer.write(kind: 24, number)
-        case .names(let space, let after, let countMax, let withExpired):
+        case .names(let space, let after, let countMax):
             writer.write(UInt8(9))
             writer.write(space.rawValue)
             writer.write(after)
             writer.write(countMax)
-            writer.write(withExpired)
         }
     }
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -46,7 +44,7 @@ extension SlotQuery: WireFormat {
         case 2:
             let after = try reader.readOptionalKey()
             let countMax = try reader.readUInt32()
-            self = .keys(after: after, countMax: countMax, withExpired: try reader.readBool())
+            self = .keys(after: after, countMax: countMax)
         case 3: self = .holders(try reader.read())
         case 4:
             guard let mark = KeyMark(rawValue: try reader.readUInt64()) else { throw .invalid("mark of a key") }
@@ -63,7 +61,7 @@ extension SlotQuery: WireFormat {
         case 9:
             guard let space = Space(rawValue: try reader.readUInt8()) else { throw .invalid("space") }
             self = try .names(
-                space, after: reader.readOptionalKey(), countMax: reader.readUInt32(), withExpired: reader.readBool())
+                space, after: reader.readOptionalKey(), countMax: reader.readUInt32())
         default: throw .invalid("query")
         }
     }

@@ -60,6 +60,8 @@ package struct Procedure: Equatable, Sendable {
     package var spansSlots: Bool = false
     /// True if its client must be able to tell its log entries from those of others. Only its coordinator knows this.
     package var commitsAlone: Bool = false
+    /// True for a cluster client's flush, which covers the shards that its coordinator leads. Only that coordinator knows this.
+    package var flushesOwnShards: Bool = false
 
     package init(_ commands: [RESPCommand], in database: Database, _ version: RESPVersion, isWrite: Bool) {
         self.commands = commands

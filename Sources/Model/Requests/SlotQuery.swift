@@ -3,10 +3,8 @@ package enum SlotQuery: Equatable, Sendable {
     /// What is under each of these keys, all at the same moment.
     case entries([[UInt8]])
     /// Keys of database 0 in bytewise order, about `countMax` of them; fewer where some have expired, or their values are large.
-    /// - Parameters:
-    ///   - after: nil: from the first on.
-    ///   - withExpired: also those that have expired and are not removed yet.
-    case keys(after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
+    /// - Parameter after: nil: from the first on.
+    case keys(after: [UInt8]?, countMax: UInt32)
     /// How many members beside the primary have this version and all before it durably.
     case holders(Version)
     /// Which key the mark stands for. The answer is that of `keys`: the key, or from where to go on with the search;
@@ -30,7 +28,7 @@ package enum SlotQuery: Equatable, Sendable {
     case openCut
     case closeCut(UInt64)
     /// As `keys`, and so is its answer: the names of a space.
-    case names(Space, after: [UInt8]?, countMax: UInt32, withExpired: Bool = false)
+    case names(Space, after: [UInt8]?, countMax: UInt32)
     /// Which slots of the shard have no key. The answer is `slots`; it may leave some out.
     case emptySlots
 

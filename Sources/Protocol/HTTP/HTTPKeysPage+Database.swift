@@ -5,7 +5,7 @@ import TorcModel
 extension HTTPKeysPage {
     /// For one more than the limit: that shows whether there is another page.
     package var question: SlotQuery {
-        .names(.database, after: cursor.after ?? beforePrefix, countMax: UInt32(limit + 1), withExpired: false)
+        .names(.database, after: cursor.after ?? beforePrefix, countMax: UInt32(limit + 1))
     }
 
     /// A name just before those of the prefix. Only keys that go on with kilobytes of 0xFF lie in between.

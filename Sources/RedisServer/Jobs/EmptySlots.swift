@@ -5,7 +5,9 @@ import TorcRedis
 /// Asks each shard which of its slots are empty, so that a job on a sparse database costs by its keys and not by the slots.
 enum EmptySlots {
     /// - Parameter completion: gets the slots, and the outcome of a shard that did not answer.
-    static func ask(for conversation: RedisConversation, then completion: @escaping (SlotSet, _ failure: Outcome?) -> Void) {
+    private static func ask(
+        for conversation: RedisConversation, then completion: @escaping (SlotSet, _ failure: Outcome?) -> Void
+    ) {
         var shards: [Slot] = conversation.redis.ring?.slotOfEachShard.filter(conversation.walksOver) ?? []
         var (empty, failure): (SlotSet, Outcome?) = (SlotSet(), nil)
         RequestWindow.run(size: RingWalk.windowMax) { [weak conversation] _, done in

@@ -25,7 +25,7 @@ final class KeysJob: RedisJob {
     func begin(_ conversation: RedisConversation) {
         self.conversation = conversation
         let database = conversation.session.database
-        let walk = RingWalk(conversation, over: WalkScope(database), from: RingWalk.Position(slot: 0), pageMax: 1_000)
+        let walk = RingWalk(conversation, over: database, from: RingWalk.Position(slot: 0), pageMax: 1_000)
         walk.onKeys = { [weak self] _, names, _ in self?.take(names, of: database) ?? .stop }
         walk.onEnd = { [weak self] in self?.end($0) }
         self.walk = walk

@@ -45,7 +45,7 @@ final class ScanJob: RedisJob {
         guard let conversation else { return }
         let database = conversation.session.database
         let walk = RingWalk(
-            conversation, over: WalkScope(database), from: RingWalk.Position(slot: request.cursor.slot, after: key),
+            conversation, over: database, from: RingWalk.Position(slot: request.cursor.slot, after: key),
             pageMax: request.count,
             window: conversation.redis.slots(with: request.count))
         walk.onKeys = { [self] in take($1.map(database.key), $2, of: $0) }

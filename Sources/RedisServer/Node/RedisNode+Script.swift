@@ -28,14 +28,7 @@ extension RedisNode {
             guard NodeCommand.isFlush(command, from: 2) else {
                 throw RedisFault("ERR SCRIPT FLUSH only support SYNC|ASYNC option")
             }
-            // The caches go last: until then a node could fill its own from the ring again.
-            return FlushJob([.space(.scripts, Space.scriptSlot)]) { [scriptLease] conversation in
-                scriptLease.flush { [weak conversation] failure in
-                    conversation?.finish { writer in
-                        if let failure { writer.refuse(RedisFault(failure).afterPartialWrite) } else { writer.ok() }
-                    }
-                }
-            }
+            return ScriptFlushJob()
         default:
             return ClosureJob { [self] conversation in killScriptsInRing { [weak conversation] in conversation?.finish(with: $0) }
             }

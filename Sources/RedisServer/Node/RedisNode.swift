@@ -123,15 +123,8 @@ package final class RedisNode {
         case .randomKey: return .job(ClosureJob { $0.drawKey() })
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
-            let scopes: [WalkScope] =
-                kind == .flushAll
-                ? [WalkScope(conversation.session.layout.zero), .otherDatabases] : [WalkScope(conversation.session.database)]
-            return .job(
-                FlushJob(scopes) { [tracking] conversation in
-                    // As in Redis, even if the keys were deleted one by one, or there were none.
-                    tracking.feed?.noteFlush()
-                    conversation.finish { $0.ok() }
-                })
+            if let series = try conversation.flushOfOwnSlots(command) { return .job(series) }
+            writer.ok()
         case .script: return .job(try takeScript(command))
         case .function: return .job(RedisConversation.running(function: command))
         case .client: return try takeClient(command, of: conversation, &writer)

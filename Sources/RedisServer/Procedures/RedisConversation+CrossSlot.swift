@@ -14,6 +14,18 @@ extension RedisConversation {
         schedule(series)
     }
 
+    /// A cluster client's FLUSHDB or FLUSHALL.
+    /// - Returns: nil if this node leads no slot.
+    func flushOfOwnSlots(_ command: RESPCommand) throws(RedisFault) -> CommandSeries? {
+        guard session.consistency != .all else { throw RedisFault("ERR a flush in cluster mode cannot have the consistency all") }
+        guard let slot = redis.ring?.slotOfEachShard.first(where: walksOver), let info = CommandTable.find(command) else {
+            return nil
+        }
+        let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
+        (series.procedure.spansSlots, series.procedure.flushesOwnShards) = (true, true)
+        return series
+    }
+
     func maySpanSlots(_ script: Script?) -> Bool {
         !session.hasOneLog && script.map { redis.spanningScripts.contains($0.sha) } == true
     }

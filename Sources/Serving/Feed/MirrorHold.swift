@@ -45,7 +45,7 @@ final class MirrorHold: ServingPart {
         return switch request.operation {
         case .get: isKey(request.key)
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): keys.contains(where: isKey)
-        case .query(.names(let space, _, _, _)): space != .scripts
+        case .query(.names(let space, _, _)): space != .scripts
         case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)), .crossSlot(.fetch): true
         case .query, .write, .batch, .lock, .crossSlot, .mirror: false
         }

@@ -256,7 +256,7 @@ final class SettingsTests: XCTestCase {
         let ring = nodes.makeRing(1, slots: Self.slots)
         XCTAssertTrue(nodes.run(until: { ring[0].node?.sharedSettings != nil }))
         let slot = Slot(key: RingHistory.name)
-        let query = SlotQuery.keys(after: nil, countMax: 10, withExpired: true)
+        let query = SlotQuery.keys(after: nil, countMax: 10)
         let neighbour = (0...).lazy.map { Array("\($0)".utf8) }.first { Slot(key: $0) == slot } ?? []
         XCTAssertEqual(nodes.ask(ring[0], .query(query), neighbour), .answer(.keys([], after: nil, total: 0)), "\(slot)")
         XCTAssertEqual(ring[0].node?.service.keyQueries.keysLed().keys, 0)

@@ -123,7 +123,7 @@ final class HTTPConversationTests: ClientsTestCase {
         // Three keys in each of some slots, in the order of their bytes.
         let keys = Dictionary(grouping: (0..<60).map { Array("{\($0 / 3)}k\($0)".utf8) }) { Slot(key: $0) }
         sink.answerAtOnce = { submission in
-            guard case .query(.keys(let after, let countMax, _)) = submission.operation else { return .notFound }
+            guard case .query(.keys(let after, let countMax)) = submission.operation else { return .notFound }
             let sorted = (keys[submission.slot] ?? []).sorted { $0.lexicographicallyPrecedes($1) }
             let rest = sorted.filter { key in after.map { $0.lexicographicallyPrecedes(key) } ?? true }
             let page = Array(rest.prefix(Int(countMax)))

@@ -91,8 +91,8 @@ final class RedisJobsTests: RedisTestCase {
     }
 
     func test_slotThatDoesNotAnswer_endsTheJobWithAnError() throws {
-        for job in ["SCAN 0", "KEYS *", "FLUSHALL", "WATCH a b c", "RANDOMKEY"] {
-            redis.redirects = job == "KEYS *" || job == "FLUSHALL"
+        for job in ["SCAN 0", "KEYS *", "WATCH a b c", "RANDOMKEY"] {
+            redis.redirects = job == "KEYS *"
             let client = try connect()
             client.send(job + "\r\nPING\r\n")
             run { self.sink.pending.count > 1 }
@@ -195,16 +195,6 @@ final class RedisJobsTests: RedisTestCase {
         let lines = client.text.split(separator: "\r\n").map(String.init)
         XCTAssertEqual(lines.first, "*12000")
         XCTAssertTrue(lines.filter { $0.hasPrefix("k") }.sorted() == keys.sorted())
-    }
-
-    func test_flush_inClusterMode_deletesAll_alsoManyKeysOfOneSlot() throws {
-        redis.redirects = true
-        put((0..<200).map { "k\($0)" } + (0..<2_500).map { "k{t}\($0)" })
-        answerInAnyOrder()
-        let client = try connect()
-        XCTAssertEqual(reply(to: "FLUSHALL", from: client), "+OK")
-        XCTAssertEqual(keyCount, 0)
-        XCTAssertEqual(reply(to: "FLUSHALL NOW", from: client), "-ERR syntax error")
     }
 
     func test_randomKey_isOneOfThem() throws {

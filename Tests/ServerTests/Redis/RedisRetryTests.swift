@@ -105,19 +105,6 @@ final class RedisRetryTests: RedisTestCase {
         XCTAssertTrue(try ask(["MSET dead 1 a 1"])[0].hasSuffix("; outcome unknown"))
     }
 
-    func test_partlyDoneFlush_inClusterMode_hasAnUnknownOutcome() throws {
-        redis.redirects = true
-        for command in ["FLUSHALL", "FLUSHDB"] {
-            // The slot of `b` is walked over before that of `dead`.
-            put(["b", "dead"])
-            sink.answerAtOnce = { [unowned self] in
-                $0.operation.isWrite && $0.slot == Slot(key: Array("dead".utf8)) ? down : outcome($0)
-            }
-            XCTAssertEqual(try ask([command]), ["-UNAVAILABLE no majority; the command may be partly done; outcome unknown"])
-            XCTAssertEqual(keyCount, 1)
-        }
-    }
-
     func test_failedWatch_guardsTheTransactionThatWasSentWithIt() throws {
         sink.answerAtOnce = { [down] in
             guard case .procedure(let procedure) = $0.operation else { return down }

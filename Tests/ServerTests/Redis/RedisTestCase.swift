@@ -41,7 +41,7 @@ class RedisTestCase: ClientsTestCase {
         case .query(.randomKey):
             return .answer(
                 .keys(table.values.joined().randomElement(using: &testRandom).map { [$0.key] } ?? [], after: nil, total: 0))
-        case .query(.keys(let after, let countMax, _)):
+        case .query(.keys(let after, let countMax)):
             let sorted = (table[slot] ?? [:]).keys.sorted { $0.lexicographicallyPrecedes($1) }
             let rest = sorted.filter { key in after.map { $0.lexicographicallyPrecedes(key) } ?? true }
             let page = Array(rest.prefix(Int(countMax)))
@@ -53,9 +53,6 @@ class RedisTestCase: ClientsTestCase {
         case .query(.names): return .answer(.keys([], after: nil, total: 0))
         case .query(.page), .query(.openCut), .query(.closeCut), .lock, .crossSlot, .mirror:
             return .unavailable("node \(clients.node) does not know this question")
-        // The table holds no flush markers.
-        case .procedure(let procedure) where procedure.commands.first?[0] == Array("flushdb".utf8):
-            return .written(version: version, timestamp: Timestamp(milliseconds: 1))
         case .procedure(let procedure) where procedure.commands.first?[0] == Array("DBSIZE".utf8):
             var reply = ProcedureReply()
             Array(":\(keyCount)\r\n".utf8).withUnsafeBytes { reply.append(reply: $0) }

@@ -4,7 +4,7 @@ import TorcReplication
 
 /// FLUSHDB or FLUSHALL in a ring of several shards: a `ParallelCommit` that locks each shard whole, and leaves a `FlushMarker` in each.
 ///
-/// Invariant: a part is valid only in the epoch that it names, so the parts of an attempt that commits have covered every slot.
+/// Invariant: a part is valid only in the epoch that it names, so the parts of an attempt that commits have covered all `slots`.
 final class RingFlush {
     /// While nodes join or leave, some shard changes its epoch all the time, and that ends the attempt.
     private static let timeoutsMax: Int = 8
@@ -12,6 +12,8 @@ final class RingFlush {
     private unowned let coordinator: Coordinator
     private let request: CrossSlotRequest
     private let scope: FlushScope
+    /// Nil for all. They are fixed at the start, since a leadership may move between two attempts.
+    private let slots: SlotSet?
     private let since: Instant
     /// It stays the same in all attempts, so that a flush that keeps losing becomes the oldest transaction.
     private let age: Timestamp
@@ -20,15 +22,24 @@ final class RingFlush {
     init(_ request: CrossSlotRequest, _ scope: FlushScope, at coordinator: Coordinator) {
         (self.request, self.scope, self.coordinator) = (request, scope, coordinator)
         (since, age) = (coordinator.replicator.now, coordinator.replicator.wallTime)
+        let own: [Replica] = Self.shards(of: coordinator.replicator).filter { $0.primary == coordinator.replicator.me }
+        slots = request.procedure?.flushesOwnShards == true ? own.reduce(into: SlotSet()) { $0.formUnion($1.slots) } : nil
     }
 
     private var replicator: Replicator { coordinator.replicator }
+
+    private static func shards(of replicator: Replicator) -> [Replica] {
+        replicator.cover(of: 0..<Slot.count).map { replicator.replica($0.slot) }
+    }
 
     func attempt() {
         attemptCount += 1
         guard !coordinator.isAbandoned(request.token) else { return end(with: .abandoned) }
         guard !coordinator.service.isOneShard else { return end(with: .busy("the ring has just become one shard")) }
-        let replicas: [Replica] = replicator.cover(of: 0..<Slot.count).map { replicator.replica($0.slot) }
+        let replicas: [Replica] = Self.shards(of: replicator).filter { slots?.contains(where: $0.holds) != false }
+        guard slots == nil || replicas.reduce(0, { $0 + $1.slotCount }) == slots?.count, !replicas.isEmpty else {
+            return end(with: .busy("this node's slots have just changed"))
+        }
         guard replicator.knowsAllShards, replicas.allSatisfy(replicator.canVote) else {
             return retry(orAfter: 1, .unavailable("a shard has no leader, or no majority"))
         }

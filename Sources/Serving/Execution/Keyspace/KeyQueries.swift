@@ -15,7 +15,7 @@ package final class KeyQueries: ServingPart {
 
     /// - Parameter space: nil for the keys of a sharded database 0.
     /// - Returns: nil if the store failed.
-    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, withExpired: Bool, in slot: Slot) -> SlotAnswer? {
+    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, in slot: Slot) -> SlotAnswer? {
         let database: Database? = space == nil ? .zero : space == .database ? Database(in: slot) : nil
         let flushVersion: Version = keyspace.committedFlush(of: database, in: slot)?.version ?? .zero
         let total: UInt64 =
@@ -39,7 +39,7 @@ package final class KeyQueries: ServingPart {
                 guard view.version >= flushVersion else { return true }
                 bytesLeft -= view.key.count
                 guard space != nil || !OwnEntry.isName(view.key) else { return true }
-                if withExpired || !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
+                if !view.isExpired(at: wallTime) { keys.append(Array(view.key)) }
                 return bytesLeft > 0 && (flushVersion == .zero || keys.count < countMax)
             }
             // The keys of database 0 sort both before and after the namespaces.

@@ -141,10 +141,10 @@ package final class ReadPath: ServingPart {
             return entries(of: keys) { keyspace.visibleEntry($0, in: slot) }.map { entries in
                 .entriesAt(entries, entries.reduce(replica.log.commit) { max($0, $1?.version ?? .zero) })
             }
-        case .keys(let after, let countMax, let withExpired):
-            return keyQueries.keys(in: nil, after: after, countMax: Int(countMax), withExpired: withExpired, in: slot)
-        case .names(let space, let after, let countMax, let withExpired):
-            return keyQueries.keys(in: space, after: after, countMax: Int(countMax), withExpired: withExpired, in: slot)
+        case .keys(let after, let countMax):
+            return keyQueries.keys(in: nil, after: after, countMax: Int(countMax), in: slot)
+        case .names(let space, let after, let countMax):
+            return keyQueries.keys(in: space, after: after, countMax: Int(countMax), in: slot)
         case .holders(let version): return .count(UInt64(holders(of: version, in: replica)))
         case .place(let mark, let after): return keyQueries.key(of: mark, after: after, in: slot)
         case .randomKey: return keyQueries.randomKey()
