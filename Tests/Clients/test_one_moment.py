@@ -85,7 +85,6 @@ class OneMoment(unittest.TestCase):
     def test_a_flush_in_cluster_mode_empties_one_node_at_one_moment(self):
         ring = Ring(settings.binaries, 3, '-redis-cluster')
         self.addCleanup(ring.close)
-        ring.await_settled()
         leader = ring.leader('t')
         writer, client = (self.enterContext(redis.Redis(*leader.address)) for _ in range(2))
         others = [self.enterContext(redis.Redis(*node.address)) for node in ring.nodes if node is not leader]

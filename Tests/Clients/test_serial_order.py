@@ -139,7 +139,7 @@ class SerialOrder(unittest.TestCase):
                 self.pause(ring, self.choice.choice(ring.nodes), clients)
 
     def test_when_the_fourth_node_joins(self):
-        for _ in range(settings.amount(4, 30)):
+        for _ in range(settings.amount(12, 40)):
             with self.checked(3, [RESP] * 16) as (ring, clients):
                 self.resize(ring, 4)
 
@@ -160,7 +160,6 @@ class SerialOrder(unittest.TestCase):
     def checked(self, size, protocols):
         """Runs a client of each protocol on a new ring, and checks their history at the end."""
         with contextlib.closing(Ring(settings.binaries, size, storage='rocksdb')) as ring:
-            ring.await_settled()
             clients = Clients(ring)
             with concurrent.futures.ThreadPoolExecutor(len(protocols)) as pool:
                 runs = [pool.submit(clients.run, protocol(), self.choice.random()) for protocol in protocols]
