@@ -116,6 +116,7 @@ final class RedisConversation: Conversation {
     var hasOutput: Bool { answers.hasOutput || publisherReplies != nil }
     var output: Output { publisherReplies?.pass(answers.output) ?? answers.output }
     var isBlocked: Bool { job.map { !$0.isOver } ?? (nextJob != nil && !answers.isEmpty) }
+    var isMuted: Bool { session.muting == .all }
     var isChangingUsers: Bool { job is UsersJob }
     var nextSequence: UInt64 { answers.tail }
     var pendingBytes: Int { reader.pendingBytes }

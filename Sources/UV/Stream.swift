@@ -102,11 +102,26 @@ package final class Stream: Handle {
 
     package var isConnected: Bool { isOpen && phase != .connecting && !isShakingHands }
 
-    /// True if the other end has closed or reset the connection, even if its last bytes have not been read.
-    package var isClosedByPeer: Bool {
-        // POLLRDHUP, which Glibc's module lacks.
-        var watched: pollfd = pollfd(fd: -1, events: 0x2000, revents: 0)
-        return isOpen && uv_fileno(raw, &watched.fd) == 0 && poll(&watched, 1, 0) > 0
+    package enum PeerClose {
+        /// With a FIN, after nothing had been sent either way for that long.
+        case orderly(afterSilence: Duration)
+        /// The kernel does not say when. Nothing has been sent either way for that long, up to now.
+        case reset(withinSilence: Duration)
+    }
+
+    /// Nil unless the other end has closed the connection. Unread bytes do not hide that.
+    package var peerClose: PeerClose? {
+        var (descriptor, info, size): (Int32, tcp_info, socklen_t) = (-1, tcp_info(), socklen_t(MemoryLayout<tcp_info>.size))
+        guard isOpen, uv_fileno(raw, &descriptor) == 0, getsockopt(descriptor, Int32(IPPROTO_TCP), TCP_INFO, &info, &size) == 0
+        else { return nil }
+        let silence: Duration = .milliseconds(min(info.tcpi_last_data_recv, info.tcpi_last_data_sent))
+        switch Int(info.tcpi_state) {
+        // The FIN was the last segment to arrive, unless that only acknowledged bytes from here.
+        case TCP_CLOSE_WAIT:
+            return .orderly(afterSilence: silence - .milliseconds(info.tcpi_last_ack_recv) - .microseconds(info.tcpi_rtt))
+        case TCP_CLOSE: return .reset(withinSilence: silence)
+        default: return nil
+        }
     }
 
     /// libuv keeps both until there is a socket.

@@ -1,4 +1,4 @@
-"""A command that has arrived whole runs, whatever its client does to the connection afterwards. Blocked commands do not."""
+"""A command that has arrived whole runs, however its client ends the connection right afterwards. Blocked commands do not."""
 import contextlib
 import fcntl
 import functools

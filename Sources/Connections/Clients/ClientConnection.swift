@@ -21,7 +21,7 @@ import TorcUV
 ///
 /// Invariant: a request that has arrived whole is taken up, even if its client has closed or reset the connection since. A broken
 /// connection goes through the same phases, and only its answers are discarded. The exceptions are blocked requests (`hurry`), and
-/// requests that have waited through a pause of the node (`PauseRecovery`).
+/// those that their client has given up (`AbandonedRequests`, `PauseRecovery`).
 package final class ClientConnection {
     private enum Phase { case serving, late, paused, waiting, ending }
 
@@ -43,6 +43,8 @@ package final class ClientConnection {
     private var phase = Phase.serving
     /// True if the input ended while buffered requests were still waiting.
     private var hasEnded = false
+    /// True once the kernel has told how the client closed. Replies that are written afterwards would blur that.
+    private var isCloseKnown: Bool = false
     /// Bytes read since no request was open. They bound the size of the open requests.
     private var bytesAhead = 0
     /// An estimate from the latest answers. It bounds the open requests, since the size of a GET's answer is unknown.
@@ -113,9 +115,20 @@ package final class ClientConnection {
     /// True if the client has closed or reset its side while a request was waiting.
     package var hasClientLeft: Bool { hasEnded || isBroken }
     /// Like `hasClientLeft`, but asks the kernel, so unread input does not hide the end.
-    var isClosedByClient: Bool { stream.isClosedByPeer }
+    var isClosedByClient: Bool { stream.peerClose != nil }
+    var isUnreadWithRequests: Bool {
+        isOpen && !isCloseKnown
+            && (phase == .paused || phase == .ending && (conversation.openRequests > 0 || conversation.isBlocked))
+    }
     /// True while the socket is not read.
     package var isPaused: Bool { phase == .paused }
+
+    /// How the client has closed the connection. It is returned only once.
+    func takePeerClose() -> TorcUV.Stream.PeerClose? {
+        guard !isCloseKnown, let close = stream.peerClose else { return nil }
+        isCloseKnown = true
+        return close
+    }
 
     /// Whether the answer to that request, and to all before it, has been made.
     func hasAnswered(_ sequence: UInt64) -> Bool {
@@ -172,7 +185,13 @@ package final class ClientConnection {
         end()
     }
 
+    private func dropsAbandonedRequests() -> Bool {
+        (hasArrived || phase != .serving || conversation.openRequests > 0 || conversation.isBlocked)
+            && clients.abandoned.dropIfAbandoned(self)
+    }
+
     private func onEnd() {
+        guard !dropsAbandonedRequests() else { return }
         serveArrival()
         switch phase {
         case .ending: return
@@ -191,6 +210,7 @@ package final class ClientConnection {
     }
 
     private func onBreak() {
+        guard !dropsAbandonedRequests() else { return }
         countUnread()
         conversation.hurry()
         onAnswer()
@@ -199,7 +219,8 @@ package final class ClientConnection {
     /// Serves the buffered input.
     private func serve() {
         clients.willHandOver()
-        if clients.pauses.isActive, phase == .serving, !clients.pauses.admits(self) { return phase = .waiting }
+        if clients.pauses.isActive, phase == .serving, !clients.pauses.admits(self) { return wait() }
+        if clients.abandoned.isInputSuspect, clients.abandoned.dropsSuspectInput(of: self) { return }
         let bytes: Int = conversation.pendingBytes
         guard bytes >= Intake.bulkBytesMin, phase == .serving else { return takeRequests() }
         guard clients.intake.admits(self) else { return pause() }
@@ -382,10 +403,11 @@ package final class ClientConnection {
     private func pause() {
         phase = .paused
         stream.pauseReading()
+        clients.abandoned.onStoppedReading(self)
     }
 
     private func wait() {
-        if conversation.pendingBytes > Self.readAheadMax {
+        if conversation.pendingBytes > Self.readAheadMax, !clients.pauses.drains(self) {
             pause()
         } else {
             phase = .waiting
@@ -424,6 +446,7 @@ package final class ClientConnection {
     package func end() {
         phase = .ending
         stream.pauseReading()
+        if isUnreadWithRequests { clients.abandoned.onStoppedReading(self) }
         clients.touch(self)
     }
 }

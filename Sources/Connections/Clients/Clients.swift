@@ -41,6 +41,7 @@ package final class Clients {
     /// Logins and permissions.
     package private(set) var access: Access!
     package private(set) var pauses: PauseRecovery!
+    package private(set) var abandoned: AbandonedRequests!
     private(set) var intake: Intake!
     /// Request counts and latencies.
     package private(set) var load: ClientLoad!
@@ -88,6 +89,7 @@ package final class Clients {
         line = ServingLine(loop, timeMax: limits.servingTimeMax)
         access = Access(self)
         pauses = PauseRecovery(self)
+        abandoned = AbandonedRequests(self)
         intake = Intake(self)
         load = ClientLoad(self)
         nextTurn = Timer(loop) { [unowned self] in goOn() }
@@ -97,6 +99,7 @@ package final class Clients {
     deinit {
         access.close()
         pauses.close()
+        abandoned.close()
         intake.close()
         nextTurn?.close()
         watch?.close()
@@ -171,6 +174,7 @@ package final class Clients {
         httpServer.close()
         access.close()
         pauses.close()
+        abandoned.close()
         intake.close()
         for connection in connections { connection.close() }
         redisServer.didWriteReplies()

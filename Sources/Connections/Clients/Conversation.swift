@@ -19,6 +19,8 @@ package protocol Conversation: AnyObject {
     var isBlocked: Bool { get }
     /// True while it counts as a blocked client, as in BLPOP.
     var isWaiting: Bool { get }
+    /// True if its client has turned the replies off.
+    var isMuted: Bool { get }
     /// True while its own command is changing the ring's users.
     var isChangingUsers: Bool { get }
     /// The buffered input.
@@ -64,6 +66,7 @@ package protocol Conversation: AnyObject {
 }
 
 extension Conversation {
+    package var isMuted: Bool { false }
     package var isChangingUsers: Bool { false }
     package func followLayout() {}
     package func answer(_ sequence: UInt64, _ answer: AnswerView, servedBy server: NodeID) {

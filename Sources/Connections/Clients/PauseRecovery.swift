@@ -1,7 +1,8 @@
 import TorcBase
 import TorcUV
 
-/// Protects clients from what they sent while the node stood still (docs/design/consistency.md#abandoned-requests).
+/// Holds the clients' requests while this node cannot trust what it knows: after it stood still (docs/design/consistency.md#abandoned-requests),
+/// and after it has founded a ring (docs/design/membership.md#a-second-ring).
 ///
 /// Invariant: after a pause, no request runs whose client has closed its connection meanwhile, and none before the node has the ring's
 /// latest users. A client that timed out may have written a newer value elsewhere, and a password may have been revoked.
@@ -10,55 +11,74 @@ package final class PauseRecovery {
     private static let holdTimeMax: UInt64 = 2_000
     /// In milliseconds. Connections that have yet to be accepted, and ends that follow a large request, arrive within this time.
     private static let suspicionTime: UInt64 = 500
+    /// So much input may have filled a socket, so that its FIN waits at the client behind more. That kernel buffers less than the upper bound.
+    private static let cloggingBytes: Range<Int> = (16 << 10)..<(16 << 20)
+    /// In milliseconds. Such a connection is read until it has been silent for this long.
+    private static let drainedAfter: UInt64 = 50
 
     /// True while `admits` has to be asked.
     private(set) var isActive: Bool = false
-    /// How many connections have been dropped with open requests.
-    package private(set) var abandonedCount: Int = 0
     private unowned let clients: Clients
-    /// Nil unless connections are being held.
-    private var held: [ClientConnection]?
+    private var isHolding: Bool = false
+    private var held: [Int: ClientConnection] = [:]
+    /// In the loop's time. It is 0 unless the node has been paused.
+    private var suspectUntil: UInt64 = 0
     private var timer: Timer?
 
     init(_ clients: Clients) {
         self.clients = clients
-        timer = Timer(clients.loop) { [unowned self] in if held == nil { isActive = false } else { release() } }
+        timer = Timer(clients.loop) { [unowned self] in if isHolding { release() } else { resumeHeld() } }
     }
 
     func close() {
         timer.take()?.close()
-        (held, isActive) = (nil, false)
+        (held, isActive) = ([:], false)
     }
 
-    /// Holds all connections until `release`.
+    /// Holds all connections until `release`, or for that long.
+    package func hold(for duration: Duration) {
+        (isActive, isHolding) = (true, true)
+        timer?.start(after: duration)
+    }
+
+    /// The node has stood still.
     package func begin() {
-        (isActive, held) = (true, held ?? [])
-        timer?.start(after: .milliseconds(Self.holdTimeMax))
-        drop(clients.connections.filter(\.isClosedByClient))
+        hold(for: .milliseconds(Self.holdTimeMax))
+        suspectUntil = .max
+        clients.abandoned.drop(clients.connections.filter(\.isClosedByClient))
     }
 
-    /// Called when the node has refreshed its users, or failed to.
     package func release() {
-        guard let connections = held.take() else { return }
-        timer?.start(after: .milliseconds(Self.suspicionTime))
-        for connection in connections { clients.goOnNextTurn(connection) }
+        guard exchange(&isHolding, with: false) else { return }
+        if suspectUntil > 0 { suspectUntil = clients.loop.turnTime + Self.suspicionTime }
+        resumeHeld()
+    }
+
+    private func resumeHeld() {
+        if clients.loop.turnTime < suspectUntil {
+            timer?.start(after: .milliseconds(Self.drainedAfter))
+        } else {
+            (isActive, suspectUntil) = (false, 0)
+        }
+        for (_, connection) in exchange(&held, with: [:]).sorted(by: { $0.key < $1.key }) { clients.goOnNextTurn(connection) }
+    }
+
+    /// Whether a held connection is read beyond the usual bound, to find its end.
+    func drains(_ connection: ClientConnection) -> Bool {
+        suspectUntil > 0 && Self.cloggingBytes.contains(connection.conversation.pendingBytes)
+            && clients.inputBytes < clients.limits.inputBytesMax / 2
     }
 
     /// - Returns: false if the connection is held or has been dropped.
     func admits(_ connection: ClientConnection) -> Bool {
-        guard !connection.isClosedByClient else {
-            drop([connection])
+        if suspectUntil > 0, connection.isClosedByClient {
+            clients.abandoned.drop([connection])
             return false
         }
-        held?.append(connection)
-        return held == nil
-    }
-
-    private func drop(_ connections: [ClientConnection]) {
-        let ends: [UInt64] = connections.filter { $0.conversation.openRequests > 0 }
-            .map { ClientToken(place: $0.place, sequence: $0.nextSequence).rawValue }
-        for connection in connections { connection.drop() }
-        abandonedCount += ends.count
-        clients.requests?.abandonRequests(before: ends)
+        guard isHolding || drains(connection) && clients.loop.turnTime < connection.lastRead + Self.drainedAfter else {
+            return true
+        }
+        held[connection.place] = connection
+        return false
     }
 }

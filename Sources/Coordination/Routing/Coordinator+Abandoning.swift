@@ -1,8 +1,8 @@
 import TorcModel
 import TorcWire
 
-/// Invariant: a write whose client has left during a pause of this node is not sent or tried again. That client may have written a newer
-/// value through another node.
+/// Invariant: a write whose client has given up is not sent or tried again. That client may have written a newer value
+/// through another node.
 extension Coordinator {
     /// - Parameter ends: for each connection that has ended, the token after its last request.
     package func abandonRequests(before ends: [UInt64]) {
@@ -22,5 +22,5 @@ extension Coordinator {
 }
 
 extension Outcome {
-    static let abandoned: Outcome = .unavailable("its client left while this node was paused")
+    static let abandoned: Outcome = .unavailable("its client has given up")
 }

@@ -206,6 +206,7 @@ final class TorcNode {
     var now: Instant {
         if clock.begin(loop) {
             let node = ringNode
+            if clock.time.since(node.now) >= AbandonedRequests.waitMin { clients.abandoned.onGap() }
             node.onTime(clock.time, Timestamp(milliseconds: loop.walltime))
             clients.time = node.replicator.wallTime
         }
@@ -283,10 +284,10 @@ final class TorcNode {
     private func endPausedTurn() {
         guard ringNode.phase != .over else { return }
         noteSlowTurn()
-        let before: Int = clients.pauses.abandonedCount
+        let before: Int = clients.abandoned.count
         clock.end()
         _ = now
-        if clients.pauses.abandonedCount > before { links.discardUnsent(because: "this node was paused") }
+        if clients.abandoned.count > before { links.discardUnsent(because: "this node was paused") }
         ringNode.endTurn()
     }
 
