@@ -79,6 +79,17 @@ class SecondRingTests(RingCase):
         self.first.end(signal.SIGTERM)
         self.await_old_key(self.first.start())
 
+    def test_first_node_without_its_folder_serves_no_empty_ring_meanwhile(self):
+        self.lose_first_folder()
+        # By then the others dial it as seldom as they ever will.
+        until(lambda: [row['liveness'] for row in self.ring.nodes[1].status()['nodes']].count('dead') == 1, 60, 'it is dead')
+        self.first.start()
+
+        def value():
+            answer = reply(self.first, None, 'GET', 'old') or b''
+            return answer if answer.startswith(b'$') else None
+        self.assertEqual(until(value, 60, 'a reply that is no error'), b'$4\r\nkept\r\n')
+
     def test_first_node_without_an_id_joins_under_a_new_one(self):
         self.lose_first_folder()
         self.first.launch([self.ring.program, '-addr', f'{HOST}:{self.first.port}', '-data', 'data'], self.first.folder)

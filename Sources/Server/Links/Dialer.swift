@@ -7,6 +7,8 @@ import TorcWire
 final class Dialer {
     static let firstDelay = Duration.milliseconds(50)
     static let longestDelay = Duration.seconds(1)
+    /// For a member whose port is closed. If it returns without its folder, it must hear of this ring before it serves one of its own.
+    static let longestDelayAfterRefusal: Duration = .milliseconds(200)
     /// Until this node is looked for again at an address that led to itself.
     private static let delayOfOwn = Duration.seconds(5)
     /// How often in a row a connection that is reset is tried again at once.
@@ -54,10 +56,10 @@ final class Dialer {
         lastComplaint = nil
     }
 
-    func fail(now: Instant) {
+    func fail(now: Instant, delayMax: Duration = Dialer.longestDelay) {
         link = nil
-        dueAt = now + delay
-        delay = min(delay * 2, Dialer.longestDelay)
+        dueAt = now + min(delay, delayMax)
+        delay = min(delay * 2, delayMax)
     }
 
     /// Nobody but this node itself is there.

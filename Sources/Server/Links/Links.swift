@@ -438,7 +438,7 @@ extension Links: PeerLinkOwner {
             if dialer.respondents.isEmpty, !dialer.metOtherProtocol { complain(dialer, words) }
             return seedEnded(dialer)
         }
-        dialer.fail(now: now)
+        dialer.fail(now: now, delayMax: dialer.allRefused ? Dialer.longestDelayAfterRefusal : Dialer.longestDelay)
         if let node = dialer.intended, reason.isOfTLS, let address = book.first(of: dialer.address) {
             owner.secretMissing(of: node, at: address)
         }

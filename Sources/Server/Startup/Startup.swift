@@ -125,6 +125,8 @@ struct Startup {
             throw StartError("a reader needs a ring to read from: name one of its nodes with -join", code: StartError.badUsage)
         } else {
             node.foundRing()
+            // A ring to which this address belongs dials it within that time.
+            node.clients.pauses.hold(for: Dialer.longestDelayAfterRefusal + TickSchedule.idleInterval)
             if let failure = node.store.failure { throw StartError(failure.message) }
         }
     }
