@@ -9,6 +9,9 @@ package protocol AwaitedKeys: AnyObject {
     /// - Parameter additionsMax: how many additions may come before those clients if this command is to pass; 0 if it never may.
     func admits(_ key: UnsafeRawBufferPointer, in database: Database, additionsMax: Int) -> Bool
 
+    /// Whether a flush or swap of databases may run now.
+    func admitsFlush() -> Bool
+
     /// A command has written a key in a way that may serve a blocked client.
     func noteAddition(to key: UnsafeRawBufferPointer, in database: Database)
     /// A command, transaction or script of a client has ended. Its additions are promised from now on.

@@ -49,7 +49,7 @@ STORIES = [
     (GROUP, READ_GROUP, 'SET a text'),
     # Nothing else overtakes a waiter, whether the pipeline goes as single commands or as a series.
     *(('', 'BLPOP a 0', f'RPUSH a 1; {then}{padding}') for padding in ('', '; EXISTS b' * 10) for then in (
-        'LLEN a', 'LPOP a', 'DEL b a', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
+        'LLEN a', 'LPOP a', 'DEL b a', 'FLUSHDB', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
         '''EVAL "return redis.call('RPOP', KEYS[1])" 1 a''')),
     ('', 'BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0', '; '.join(f'LPUSH a {job}; LTRIM a 0 0' for job in range(6))),
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; EXEC; MULTI; DEL a; EXEC'),

@@ -159,6 +159,7 @@ package final class Admission: ServingPart {
         let replica: Replica = replica(request.slot)
         switch decide(request, from: origin, replica, since: since, awaited: awaited) {
         case .run(let leadership):
+            if case .promise = awaited { blockedClients.promises.isRetrying = true }
             if blockedClients.areAnyPromised, let queues = blockedClients.promises.obstacle(to: request) {
                 executor.noteAwaited(.promise(queues))
             } else if request.operation.isWrite {
@@ -166,6 +167,7 @@ package final class Admission: ServingPart {
             } else {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
             }
+            if case .promise = awaited { blockedClients.promises.isRetrying = false }
             // It has come upon a lock, and has done nothing.
             guard let needed = executor.takeAwaited() else { return }
             if case .keys = needed { reservations.noteWait(in: request.slot) }

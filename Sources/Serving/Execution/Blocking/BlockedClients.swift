@@ -44,6 +44,13 @@ package final class BlockedClients: ServingPart {
         return slots.contains(slot) ? names[slot]?[database.name(of: Array(key))] : nil
     }
 
+    /// The promised key that is likely to be served last.
+    var latestPromised: KeyQueues? {
+        if let queues = (deferred + due).last(where: \.isPromised) { return queues }
+        let awake: Waiter? = (0..<woken.count).lazy.map { self.woken[$0].waiter }.last { waiters[$0.id] === $0 }
+        return awake.flatMap { waiter in waiter.queues.first.flatMap { queues(named: $0.name, in: waiter.slot) } }
+    }
+
     func queues(named name: [UInt8], in slot: Slot) -> KeyQueues? { names[slot]?[name] }
 
     func count(in queue: Wait.Line, of slot: Slot) -> Int {

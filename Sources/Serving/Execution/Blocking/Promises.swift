@@ -14,6 +14,8 @@ final class Promises: AwaitedKeys {
     private(set) var obstacle: KeyQueues?
     /// True if a promise has ended for which requests wait.
     var hasEnded: Bool = false
+    /// True while a request is admitted that has waited for a promise already. Busy queues always have one, so a flush waits only once.
+    var isRetrying: Bool = false
 
     init(_ clients: BlockedClients) { self.clients = clients }
 
@@ -31,6 +33,11 @@ final class Promises: AwaitedKeys {
         guard queues.additionCount >= additionsMax else { return true }
         obstacle = queues
         return false
+    }
+
+    func admitsFlush() -> Bool {
+        if !isRetrying { obstacle = clients.latestPromised }
+        return obstacle == nil
     }
 
     func noteAddition(to key: UnsafeRawBufferPointer, in database: Database) {
