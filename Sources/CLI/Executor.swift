@@ -60,7 +60,7 @@ struct Executor {
             return try command.run(RestartTarget(inspector: ring, place: place()), printsJSON: printsJSON, printer)
         case .get(let key, let showsVersion): return try ask(.get, key, showsVersion: showsVersion)
         case .admin(let operation): return try run(operation)
-        case .databases: return try tell(JSONRequest(kind: .status)) { UsageTable.lines(of: $0) }
+        case .databases: return try showDatabases(ring)
         case .hotKeys: return try HotKeysCommand.run(place(), printsJSON: printsJSON, printer)
         case .watch: return try WatchCommand(client: client, printsJSON: printsJSON, printer: printer).run()
         case .secret(let question):
@@ -87,6 +87,16 @@ struct Executor {
         case .setAll(let items): return try ask(.batch(items), items[0].key)
         case .write(let key, let write): return try ask(.write(write), key, showsOld: write.answersOld)
         }
+    }
+
+    /// Each leader counts its own keys, so the table is complete only while every slot has one.
+    private func showDatabases(_ ring: RingInspector) throws(CLIError) -> ExitCode {
+        let status: TorcStatus = try ring.status(waitingAtMost: .seconds(2), for: \.isEverySlotLed)
+        for line in printsJSON ? [status.json] : UsageTable.lines(of: status) { printer.line(line) }
+        guard status.isEverySlotLed else {
+            throw CLIError(message: "some slots have no leader, and their keys are missing above", code: .unavailable)
+        }
+        return .ok
     }
 
     /// An operation that has no format of its own prints the node's answer.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcClient
+import TorcModel
 
 /// DATABASES: what each database holds and how it is used, and what that takes of each node.
 enum UsageTable {
@@ -26,4 +27,8 @@ enum UsageTable {
         return [node.id] + ["resident_bytes", "disk_bytes", "disk_free_bytes"].map { figure($0).map(Amount.bytes) ?? "-" }
             + [figure("errors_per_second")?.description ?? "-"]
     }
+}
+
+extension TorcStatus {
+    var isEverySlotLed: Bool { nodes.reduce(0) { $0 + ($1.leads ?? 0) } == Slot.count }
 }

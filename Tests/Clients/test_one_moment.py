@@ -11,6 +11,7 @@ import redis
 
 import settings
 from processes import Redis, Ring, stopped, until
+from protected import torc
 from test_order import repeating
 
 ACCOUNTS = [f'account:{number}' for number in range(50)]
@@ -68,6 +69,7 @@ class OneMoment(unittest.TestCase):
             for command in (['KEYS', '*'], ['DBSIZE'], ['FLUSHALL'], ['INFO', 'keyspace']):
                 self.assertEqual(first.ask(*command)[0], '-', command)
             self.assertIn(b'keyspace_complete:0', first.ask('INFO', 'all')[1])
+            self.assertIn('their keys are missing', torc(first.port, 'DATABASES').stderr)
             with self.assertRaisesRegex(urllib.error.HTTPError, '503'):
                 urllib.request.urlopen(f'http://{first.address[0]}:{first.address[1]}/kv', timeout=30)
         until(lambda: first.ask('DBSIZE') == (':', b'50'), 60, 'nothing was flushed')

@@ -15,6 +15,16 @@ struct RingInspector {
         do { return try askForStatus() } catch { throw CLIError(error) }
     }
 
+    /// - Returns: the first status that `isWanted`, or else the last.
+    func status(waitingAtMost timeout: Duration, for isWanted: (TorcStatus) -> Bool) throws(CLIError) -> TorcStatus {
+        let end: ContinuousClock.Instant = .now + timeout
+        while true {
+            let status: TorcStatus = try status()
+            if isWanted(status) || ContinuousClock.now >= end { return status }
+            usleep(UInt32(Self.pollMilliseconds) * 1_000)
+        }
+    }
+
     private func askForStatus() throws(TorcError) -> TorcStatus {
         try client.awaitAnswer(to: JSONRequest(kind: .status)).status()
     }
