@@ -177,8 +177,8 @@ enum Command: Equatable {
         EXIT                         ends (QUIT and Ctrl-D do the same)
 
         A CAS or SET whose condition fails changes nothing, prints the present value, and exits with 1.
-        A key or value with spaces goes in quotes: SET name "Ada Lovelace". Within "…" and outside of quotes
-        a backslash quotes the next character; within "…" \\n, \\r, \\t and \\xHH are what they are in C.
+        A key or value with spaces goes in quotes: SET name "Ada Lovelace". Within "…" a backslash quotes the next
+        character, and \\n, \\r, \\t and \\xHH are what they are in C.
         A line that begins with # is a comment.
         """
 

@@ -21,7 +21,7 @@ enum HistoryFile {
     static func mayKeep(_ line: [UInt8]) -> Bool {
         let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { Command.text($0).uppercased() }
         if ["AUTH", "HELLO", "MIGRATE"].contains(words.first) { return false }
-        if words.contains(where: ["SETUSER", "DRYRUN", "AUTH"].contains) { return false }
+        if words.contains(where: ["SETUSER", "DRYRUN", "AUTH", "-A"].contains) { return false }
         // Settings such as requirepass and masterauth, flags such as -password, and fields of JSON, wherever their value stands.
         let names: [Substring] = words.flatMap { $0.split { !$0.isLetter && !$0.isNumber } }
         let isOfKeys: Bool = ["GET", "SET", "DEL", "DELETE"].contains(words.first)

@@ -15,8 +15,8 @@ struct REPL {
             executor.printer.inputLine += 1
             guard let result = run(line) else { return code }
             if result != .ok { code = result }
-            // The rest would go to the wrong database.
-            if result != .ok, Self.isSelect(line) { return code }
+            // The rest would go to the wrong database, or run outside of its transaction.
+            if result != .ok, ["SELECT", "MULTI"].contains(Self.name(in: line)) { return code }
         }
         return code
     }
@@ -37,16 +37,16 @@ struct REPL {
         line.first { $0 != 0x20 && $0 != 0x09 } == UInt8(ascii: "#")
     }
 
-    private static func isSelect(_ line: [UInt8]) -> Bool {
+    private static func name(in line: [UInt8]) -> String {
         let name: [UInt8] = Array(line.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }.filter { !"\"'".utf8.contains($0) })
-        return Command.text(name).uppercased() == "SELECT"
+        return Command.text(name).uppercased()
     }
 
     /// - Returns: nil when the line says to end.
     private mutating func run(_ line: [UInt8]) -> ExitCode? {
         do throws(UsageError) {
             let words = REPL.isComment(line) ? [] : try Words.split(line)
-            guard Self.isSelect(line) else { return words.isEmpty ? .ok : executor.run(words) }
+            guard Self.name(in: line) == "SELECT" else { return words.isEmpty ? .ok : executor.run(words) }
             try executor.select(words.dropFirst())
             return .ok
         } catch {

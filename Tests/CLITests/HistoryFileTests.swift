@@ -8,7 +8,7 @@ final class HistoryFileTests: XCTestCase {
             "auth hidden", "2 AUTH hidden", "config set requirepass hidden", "CONFIG SET requirepass=hidden",
             "RING requirepass=hidden",
             "CONFIG SET tls-key-file-pass hidden", "acl setuser a >hidden", "export redis://:hidden@host:6379",
-            "import a:hidden@host",
+            "import a:hidden@host", "redis-cli -a hidden",
             "backup s3://key:hidden@bucket/x", "standby -from host -password hidden", "SECRET n1 ADD hidden",
             #"{"type":"AUTH","password":"hidden"}"#,
         ] {

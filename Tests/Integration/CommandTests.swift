@@ -92,6 +92,15 @@ final class CommandTests: IntegrationTestCase {
         XCTAssertEqual(process.exitCode, 2)
     }
 
+    func test_refusedMulti_endsTheInput() throws {
+        let node = try startLoneNode()
+        let file = "\(folder)/multi.txt"
+        try Data("SET a 0\nmulti\nSET a 1\nDISCARD\n".utf8).write(to: URL(fileURLWithPath: file))
+        let process = try torc(node, [], input: .file(path: file))
+        XCTAssertEqual(process.outputLines, ["OK"])
+        XCTAssertEqual(process.exitCode, 2)
+    }
+
     /// What a script does between the restarts of two nodes.
     func test_statusWait_endsWhenAllIsThere_andSaysWhatIsNotWhenTimeIsUp() throws {
         let ring = try TestRing(3, in: self)
