@@ -12,6 +12,7 @@ import redis
 
 import settings
 from processes import Node, Ring, Server, folder, free_ports, until
+from protected import Papers
 from wire import CLOSED, Errand, Link, encode, exchange
 
 PASSWORD = 'correct-horse'
@@ -287,7 +288,7 @@ class Lives(Case):
         until(refuses, 120, 'it is ready')
 
     def test_users_reach_who_joins_or_was_away_and_outlast_a_kill_of_all(self):
-        ring = self.ring('-replicas', '1', '-password-file', password_file(PASSWORD), storage='rocksdb')
+        ring = self.ring('-replicas', '1', '-secret-file', Papers().secret_file, '-password-file', password_file(PASSWORD), storage='rocksdb')
         first = ring.nodes[0]
         admin = self.link(first, PASSWORD)
         self.assertEqual(do(admin, 'ACL SETUSER a on >pw'), OK)
