@@ -115,9 +115,13 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveWaitersBehind = "leave-waiters-behind"
     case overtakeWaiters = "overtake-waiters"
 
+    // Pacing
+    case closeBesideReshaping = "close-beside-reshaping"
+
     // Flushes
     case overlookPendingFlushes = "overlook-pending-flushes"
     case replaceFlushedKeysUncounted = "replace-flushed-keys-uncounted"
+    case overlookFlushesOfOtherSlots = "overlook-flushes-of-other-slots"
     case dropFlushMarkersEarly = "drop-flush-markers-early"
 
     // Async databases

@@ -114,7 +114,10 @@ package final class Reconfigurer: ReplicationPart {
         if !replicator.isStopping, delegate?.delaysTransfer(of: replica) == true { return }
         guard now >= leadership.nextPlanAt else { return watch(replica) }
         // `scheduleWaiting` steps the shard again. Thousands may be waiting, too many to step in every tick.
-        guard batches.admit() else { return waiting.insert(replica.shard) }
+        // A split or merge may have taken the room that the batch was given.
+        guard closingCount < closingMax || has(.closeBesideReshaping), batches.admit() else {
+            return waiting.insert(replica.shard)
+        }
         close(leadership, next: next)
         if next.count < replica.memberCount {
             for member in next where member != me { confirmations.wantAnswer(from: member.node) }

@@ -55,11 +55,6 @@ final class Mirror: ServingPart {
                 if cold.hasMissed { continue }
                 return Computation(change: .nothing, answer: .refused(.damaged))
             }
-            if keyspace.mayBeFlushing(change.slot), let database = Database(of: name, in: change.slot),
-                draft.flushVersion(of: database) == .zero
-            {
-                writeSets.noteFlush(of: database, in: view)
-            }
             draft.make(LogEntry.KeyedChange(key: name, change: effect, slot: change.slot))
         }
         hold.update(for: write, in: draft, replica)

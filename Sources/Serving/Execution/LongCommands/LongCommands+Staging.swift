@@ -134,11 +134,6 @@ extension LongCommands {
         if Space(of: effect.key, in: slot) == .flush, let database = FlushMarker.database(ofName: effect.key, in: slot) {
             return view.draft.flush(database)
         }
-        if view.draft.spansRing, keyspace.mayBeFlushing(slot), let database = Database(of: effect.key, in: slot),
-            view.draft.flushVersion(of: database) == .zero
-        {
-            writeSets.noteFlush(of: database, in: view)
-        }
         view.draft.make(effect)
     }
 

@@ -50,6 +50,17 @@ package final class WriteSets: ServingPart {
         if let marker { view.draft.noteStoredFlush(of: database, at: marker.version) }
     }
 
+    /// Effects that were computed elsewhere may change databases that the draft has not entered. Their markers must count that too.
+    private func noteFlushesOfChangedDatabases() {
+        var databases: [Database] = []
+        view.draft.forEachChanged { entry in
+            if let database = entry.database, keyspace.mayBeFlushing(entry.slot), !databases.contains(database) {
+                databases.append(database)
+            }
+        }
+        for database in databases where view.draft.flushVersion(of: database) == .zero { noteFlush(of: database, in: view) }
+    }
+
     /// Fills in the record as it is after all writes in the log.
     func read(_ entry: DraftEntry, into draft: Draft) {
         let (slot, replica): (Slot, Replica) = (entry.slot, replica(draft.slot))
@@ -86,6 +97,7 @@ package final class WriteSets: ServingPart {
     @discardableResult
     func finish(of replica: Replica, findsGarbage: Bool = true) -> Bool {
         let draft = view.draft
+        if !keyspace.flushing.isEmpty, !has(.overlookFlushesOfOtherSlots) { noteFlushesOfChangedDatabases() }
         guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica) else { return false }
         keyEvents.note(draft.events, draft.version, in: replica)
         if blockedClients.areAny {

@@ -26,7 +26,8 @@ package struct DefectHunt: Sendable {
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
-        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .passOpenBundles, .passRequestsOfFormerShape,
+        .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .overlookFlushesOfOtherSlots,
+        .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters,
     ]
 
