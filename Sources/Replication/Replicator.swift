@@ -148,6 +148,7 @@ package final class Replicator {
             fitness, feedTail,
         ]
         census.ringSlotCount = settings.slotCount
+        census.countsBelowZero = settings.has(.countBelowZero)
         if isPersistent { census.tallies.unsaved = ChangedSlots() }
         for part in parts { part.attach(to: self) }
     }

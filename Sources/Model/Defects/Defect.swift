@@ -115,6 +115,9 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveWaitersBehind = "leave-waiters-behind"
     case overtakeWaiters = "overtake-waiters"
 
+    // Sizes
+    case countBelowZero = "count-below-zero"
+
     // Pacing
     case closeBesideReshaping = "close-beside-reshaping"
 

@@ -69,8 +69,8 @@ package final class SurplusCopies: ReplicationPart {
         guard replica.epoch == item.epoch, replica.configuration?.primary == member, isSurplus(replica)
         else { return }
         sync.counters.copiesDropped += UInt64(replica.slotCount)
-        sync.counters.keysDropped += replica.keys
-        sync.counters.bytesDropped += replica.bytes
+        sync.counters.keysDropped &+= replica.keys
+        sync.counters.bytesDropped &+= replica.bytes
         sync.provenDrops.insert(replica.shard)
         replicator.drop(replica)
     }

@@ -41,7 +41,7 @@ package final class ForcedReconfiguration: ReplicationPart {
         }
         return SlotCopy(
             SlotEpoch(slot: replica.firstSlot, epoch: replica.epoch), trouble, state(of: replica),
-            position: replica.log.durable, floor: replica.floor, keys: replica.tally.keys,
+            position: replica.log.durable, floor: replica.floor, keys: replica.keys,
             digest: replica.tally.digest)
     }
 

@@ -53,7 +53,7 @@ package final class Reshaper: ReplicationPart {
     /// Removes the shard of a ring that this node never finished founding.
     package func discardEmptyLeftovers() {
         let empty: [Replica] = replicator.replicas.filter {
-            !$0.isPlaceholder && $0.epoch == 0 && $0.log.position == .zero && $0.bytes == 0
+            !$0.isPlaceholder && $0.epoch == 0 && $0.log.position == .zero && $0.tally.bytes == 0
         }
         replicator.flushUnsaved()
         empty.forEach(erase)

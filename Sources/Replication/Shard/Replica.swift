@@ -32,7 +32,7 @@ package final class Replica {
     /// Set while this node leads `configuration`, and has done so since it was decided.
     package internal(set) var leadership: Leadership? {
         didSet {
-            node.note(oldValue, leadership, slots: slotCount, keys: keys, bytes: bytes)
+            node.note(oldValue, leadership, slots: slotCount, keys: tally.keys, bytes: tally.bytes)
             unsettle()
         }
     }
@@ -234,8 +234,13 @@ package final class Replica {
     package var nextVersion: Version? { log.position.next(in: epoch) }
 
     package var memberCount: Int { Int(memberCountByte) }
-    package var keys: UInt64 { tally.keys }
-    package var bytes: UInt64 { tally.bytes }
+    package var keys: UInt64 { size(counted: tally.keys) }
+    package var bytes: UInt64 { size(counted: tally.bytes) }
+
+    /// The tally of a partial copy does not cover all its records, so removing one can take it below zero.
+    private func size(counted count: UInt64) -> UInt64 {
+        Int64(bitPattern: count) < 0 && !node.countsBelowZero ? 0 : count
+    }
 
     /// Whether this node is taking part in a reconfiguration of the shard.
     package var isReconfiguring: Bool { proposer.proposal != nil || isSealed || leadership.map { $0.phase != .open } == true }

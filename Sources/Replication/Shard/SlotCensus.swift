@@ -51,6 +51,8 @@ package final class SlotCensus {
     let tallies: SlotTallies.Table = SlotTallies.Table()
     /// How many slots the ring has.
     var ringSlotCount: Int = Slot.count
+    /// The mutant `count-below-zero`.
+    var countsBelowZero: Bool = false
     unowned(unsafe) var delegate: (any ReplicationDelegate)?
 
     func unsettle(_ shard: ShardID) {
@@ -113,8 +115,7 @@ extension Replica {
     var census: SlotCensus.Counts {
         SlotCensus.Counts(
             held: holding == .nothing ? 0 : slotCount, led: leadership == nil ? 0 : slotCount,
-            open: leadership?.phase == .open ? slotCount : 0, toReopen: mustReopen ? slotCount : 0, keys: keys,
-            keysLed: leadership == nil ? 0 : keys, bytes: bytes,
-            bytesLed: leadership == nil ? 0 : bytes)
+            open: leadership?.phase == .open ? slotCount : 0, toReopen: mustReopen ? slotCount : 0, keys: tally.keys,
+            keysLed: leadership == nil ? 0 : tally.keys, bytes: tally.bytes, bytesLed: leadership == nil ? 0 : tally.bytes)
     }
 }

@@ -33,7 +33,7 @@ package final class Bootstrap: ReplicationPart {
     /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
     func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
         guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
-            replica.log.position == .zero, replica.bytes == 0
+            replica.log.position == .zero, replica.tally.bytes == 0
         else { return }
         replica.holding = .whole
         replica.heldEpoch = configuration.epoch

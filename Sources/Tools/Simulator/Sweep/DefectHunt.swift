@@ -28,7 +28,7 @@ package struct DefectHunt: Sendable {
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
         .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .overlookFlushesOfOtherSlots,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
-        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters,
+        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
     ]
 
     package let defect: Defect

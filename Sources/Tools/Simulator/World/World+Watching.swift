@@ -35,6 +35,12 @@ extension World {
             }
         }
         checks.rot.review(in: self)
+        for node in nodes {
+            guard let replicator = node.process?.replicator else { continue }
+            for replica in replicator.configuredReplicas where max(replica.keys, replica.bytes) > Int64.max {
+                fail(.table, "\(node) counts less than nothing in shard \(replica.shard)")
+            }
+        }
     }
 
     /// Nodes that hear what `node` says just now.
