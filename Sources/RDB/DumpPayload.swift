@@ -14,6 +14,14 @@ package enum DumpPayload {
         return encode(version: version) { $0.write(value) }
     }
 
+    /// For Redis 5 to 6.2, whose streams have no counters.
+    /// - Precondition: no field expires.
+    package static func encode(forRedis6 value: RDBValue) -> [UInt8] {
+        encode(version: RDBVersion.beforeCounters) { writer in
+            if case .stream(let stream) = value { writer.write(stream: stream, as: .stream) } else { writer.write(value) }
+        }
+    }
+
     package static func encode(libraries: [[UInt8]]) -> [UInt8] {
         encode(version: RDBVersion.written) { writer in
             for text in libraries {
@@ -40,7 +48,13 @@ package enum DumpPayload {
     {
         var reader: RDBReader = try reader(of: payload, bytesMax: bytesMax)
         reader.stringBytesMax = stringBytesMax
-        let value: RDBValue = try reader.value(ofType: reader.input.byte())
+        var type: UInt8 = try reader.input.byte()
+        if type == RDBOpcode.protectedKey.rawValue { type = try reader.input.byte() }
+        let value: RDBValue
+        do throws(RDBError) { value = try reader.value(ofType: type) } catch {
+            if case .skipped(let what) = error { throw .unsupported(what) }
+            throw error
+        }
         guard reader.input.remaining == 0 else { throw .damaged("bytes follow the value") }
         return value
     }

@@ -7,6 +7,8 @@ package enum RDBError: Error, Equatable {
     case damaged(String)
     /// The data may be valid, but Torc cannot hold it. The text is a plural noun phrase.
     case unsupported(String)
+    /// The same, but the reader has passed the value, and can go on behind it.
+    case skipped(String)
     /// A string or element is longer than `Limits.valueBytesMax`.
     case stringTooLong
     /// Decoding would take more memory than the caller allows.

@@ -23,7 +23,8 @@ enum RDBType: UInt8 {
     case setListpack = 20
     /// Adds the active time of consumers.
     case stream3 = 21
-    /// Redis and Valkey share the numbers up to here. Valkey has its own layout for this one, and none of those below.
+    /// Redis and Valkey share the numbers up to here. Valkey has its own layout for this one, path hashes under the next number, and
+    /// none of the others.
     case earlyExpiringHash = 22
     case earlyExpiringHashListpack = 23
     case expiringHash = 24
@@ -37,6 +38,11 @@ enum RDBType: UInt8 {
     case sharedTemplateHashListpack = 30
     case templateHash = 31
     case sharedTemplateHash = 32
+    /// From Redis 8.12 on. Its content is a Roaring bitmap.
+    case bitmap = 33
+    case expiringSetListpack = 34
+    case expiringSet = 35
+    case rateLimiter = 36
     /// Not a type: it precedes the type of a key to which a module has attached metadata.
     case keyMetadata = 243
 

@@ -41,14 +41,15 @@ final class DumpPayloadTests: XCTestCase {
             XCTAssertEqual(decode(changed), .failure(.wrongChecksum))
             XCTAssertEqual(decode(Array(payload[..<index])), .failure(.wrongChecksum))
         }
-        XCTAssertEqual(decode(sealed(bytes("00 01 'v'"), version: 81)), .failure(.unknownVersion(81)))
+        XCTAssertEqual(decode(sealed(bytes("00 01 'v'"), version: 160)), .failure(.unknownVersion(160)))
+        XCTAssertEqual(decode(sealed(bytes("00 01 'v'"), version: 81)), .success(.string(bytes("'v'"))))
     }
 
     func test_decode_whatTorcCannotHold_isRefusedByName() {
         let cases: [(body: String, version: UInt16, name: String)] = [
-            ("1c 00", 14, "arrays"), ("63", 14, "values of RDB type 99"),
+            ("1c 00 00", 14, "arrays"), ("63", 14, "values of RDB type 99"),
             ("07 81 45e25238df912c03", 12, "values of the module type ReJSON-RL"),
-            ("17 \(Samples.triple)", 80, "values of RDB type 23"),
+            ("17 01 01 'p' 01 01 'f' 01 'v'", 81, "path hashes"), ("18 \(Samples.triple)", 80, "values of RDB type 24"),
         ]
         for (body, version, name) in cases {
             XCTAssertEqual(decode(sealed(bytes(body), version: version)), .failure(.unsupported(name)), body)

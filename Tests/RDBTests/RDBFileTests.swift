@@ -60,6 +60,23 @@ final class RDBFileTests: XCTestCase {
             read(file + [UInt8](repeating: 0, count: 8)), .success([.moduleData("ReJSON-RL")] + keys.map(RDBRecord.key)))
     }
 
+    /// No release of Redis 8.12 was at hand: these bytes follow the description of its format.
+    func test_read_typesOfRDB17_areConvertedOrNamed_andTheKeysAfterThemAreRead() {
+        let bits = "20 0100000000000000 00000000 3a300000 01000000 00000100 10000000 0100 0f00"
+        let (time, none) = ("0500000000000000", "0000000000000000")
+        let file = bytes(
+            "'REDIS0017' 21 01 'b' 02 \(bits) 23 01 's' \(none) 01 00 01 'x' 23 01 'e' \(time) 01 01 01 'x' 24 01 'g' 09 f1 00 01 'k' 01 'v' ff"
+        )
+        let contents: [(String, RDBKey.Content)] = [
+            ("b", .value(.string([0x40, 0x01]))), ("s", .value(.set(strings("x")))),
+            ("e", .unsupported("sets whose members expire (SPERSIST at the source makes them plain sets)")),
+            ("g", .unsupported("the rate limiters of GCRA")), ("k", .value(.string(bytes("'v'")))),
+        ]
+        XCTAssertEqual(
+            read(file + [UInt8](repeating: 0, count: 8)),
+            .success(contents.map { .key(RDBKey(database: 0, name: Array($0.utf8), expiry: nil, content: $1)) }))
+    }
+
     func test_read_tornOrChangedFile_isRefused_andNeverTraps() throws {
         let file = try write(records(seed: 1))
         for index in stride(from: 0, to: file.count, by: 1 + file.count / 2_000) {

@@ -10,7 +10,7 @@ extension RedisFault {
         case .wrongChecksum: self.init(footer)
         case .unknownVersion(let version): self.init("\(footer): Torc does not read RDB version \(version)")
         case .damaged(let reason): self.init("\(format): \(reason)")
-        case .unsupported(let things): self.init("\(format): Torc does not support \(things)")
+        case .unsupported(let things), .skipped(let things): self.init("\(format): Torc does not support \(things)")
         case .stringTooLong: self = .tooLong
         case .tooLarge: self.init(OperationFault.procedureTooLarge)
         }

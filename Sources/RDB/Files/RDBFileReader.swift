@@ -18,6 +18,8 @@ package struct RDBFileReader {
     package private(set) var streamDatabase: Int?
     /// Whether Redis 7 or later wrote it as the base file of an AOF. It is known from the first record on.
     package private(set) var isAOFBase: Bool = false
+    /// How many of the keys so far Redis would never evict.
+    package private(set) var protectedKeyCount: Int = 0
     private var templates: [UInt64: HashTemplate] = [:]
     private let file: UnsafeRawBufferPointer
     private let version: RDBVersion
@@ -75,8 +77,13 @@ package struct RDBFileReader {
             case nil:
                 if let key = try key(ofType: byte, expiry: expiry, hasMetadata: hasMetadata, from: &reader) { return .key(key) }
                 (expiry, hasMetadata) = (nil, false)
-            case .hashTemplate:
+            case .protectedKey:
                 guard !version.isValkey else { throw .unsupported("records of RDB type \(byte)") }
+                protectedKeyCount += 1
+            case .hashTemplate:
+                guard !version.isValkey else {
+                    throw .unsupported("snapshots of a forkless sync, which have commands among their keys")
+                }
                 let id: UInt64 = try reader.number()
                 templates[id] = try HashTemplate(from: &reader)
             case .keyMetadata:
@@ -114,32 +121,16 @@ package struct RDBFileReader {
         var content: RDBKey.Content
         switch known {
         case .module: content = .unsupported("values of the module type \(try Self.skipModuleValue(in: &reader))")
-        case .array where !version.isValkey:
-            try Self.skipArray(in: &reader)
-            content = .unsupported("arrays")
         default:
             reader.templates = templates
             do throws(RDBError) { content = .value(try reader.value(ofType: type)) } catch {
-                guard error == .emptyCollection else { throw error }
-                return nil
+                if error == .emptyCollection { return nil }
+                guard case .skipped(let what) = error else { throw error }
+                content = .unsupported(what)
             }
         }
         if hasMetadata { content = .unsupported("keys with metadata of a module") }
         return RDBKey(database: database, name: name, expiry: expiry, content: content)
-    }
-
-    /// A count, an optional insertion point, and an index, a tag and a value for each element.
-    private static func skipArray(in reader: inout RDBReader) throws(RDBError) {
-        let count: Int = try reader.count()
-        if try reader.number() != 0 { _ = try reader.number() }
-        for _ in 0..<count {
-            _ = try reader.number()
-            switch try reader.number() {
-            case 0, 3: _ = try reader.string()
-            case 1, 2: try reader.input.skip(8)
-            default: throw .damaged("an array has an unknown element")
-            }
-        }
     }
 
     /// A count, and for each module four bytes and its items.

@@ -2,13 +2,23 @@ import TorcBase
 
 /// Encodes the records of an RDB file. The file gets the oldest version that holds them, so its header is known only at the end.
 package struct RDBFileWriter {
-    /// Redis and Valkey have different encodings for hash fields that expire. Each loads a file that has none.
-    package enum Dialect: String, CaseIterable, Sendable { case redis, valkey }
+    /// Servers have different encodings for hash fields that expire, and for a stream that `dependsOnRelease`. All load a file that has
+    /// neither.
+    package enum Dialect: String, CaseIterable, Sendable {
+        case redis, valkey
+        /// As `redis`, with the streams of releases up to Redis 8.6 and Valkey 9.0.
+        case redis7
+    }
+
+    /// No shorter stream `dependsOnRelease`.
+    private static let plainStreamBytesMax: Int = 16_378
 
     private let dialect: Dialect
     private var writer: RDBWriter = RDBWriter()
     private var database: Int?
     package private(set) var hasFieldExpiries: Bool = false
+    /// True if it has a stream in the form of Redis 8.8 and Valkey 9.1. Its version then keeps earlier releases of Redis from loading it.
+    package private(set) var hasCompactStreams: Bool = false
 
     package init(for dialect: Dialect) { self.dialect = dialect }
 
@@ -31,6 +41,13 @@ package struct RDBFileWriter {
                 value = other.bytes[...]
             }
         }
+        if value.first == RDBType.stream2.rawValue, value.count > Self.plainStreamBytesMax, dialect != .redis7,
+            case .stream(let stream) = try DumpPayload.decode(anyLength: payload, bytesMax: .max), stream.dependsOnRelease
+        {
+            var other: RDBWriter = RDBWriter()
+            other.write(stream: stream, in: .compact)
+            (value, hasCompactStreams) = (other.bytes[...], true)
+        }
         if exchange(&self.database, with: database) != database {
             writer.bytes.append(RDBOpcode.database.rawValue)
             writer.write(count: database)
@@ -49,8 +66,11 @@ package struct RDBFileWriter {
 
     /// What precedes the records.
     package var header: [UInt8] {
-        let version: UInt16 = hasFieldExpiries ? RDBVersion.withFieldExpiry : RDBVersion.written
-        return Array((hasFieldExpiries && dialect == .valkey ? "VALKEY0\(RDBVersion.valkey)" : "REDIS00\(version)").utf8)
+        if dialect == .valkey, hasFieldExpiries || hasCompactStreams { return Array("VALKEY0\(RDBVersion.valkey)".utf8) }
+        let version: UInt16 =
+            hasCompactStreams
+            ? RDBVersion.withCompactListpacks : hasFieldExpiries ? RDBVersion.withFieldExpiry : RDBVersion.written
+        return Array("REDIS00\(version)".utf8)
     }
 
     /// Sums up the header and the records, and gives what follows them.

@@ -1,5 +1,7 @@
 /// The first byte of a record that is not a key. Redis assigns the numbers: do not change them.
 enum RDBOpcode: UInt8 {
+    /// It has no data, and says that Redis must not evict the next key.
+    case protectedKey = 241
     /// Valkey gives these two numbers other meanings.
     case hashTemplate = 242
     case keyMetadata = 243

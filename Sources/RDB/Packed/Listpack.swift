@@ -62,7 +62,7 @@ struct Listpack: PackedList {
         }
     }
 
-    /// Releases disagree on the width of three sizes (see `ListpackWriter`), so this reads until the bytes add up to the size.
+    /// Releases disagree on the width of three sizes (see `ListpackForm`), so this reads until the bytes add up to the size.
     private mutating func checkBackLength(_ size: Int) throws(RDBError) {
         var stored: Int = 0
         for _ in 0..<Self.backLengthBytesMax where stored < size { stored = try stored << 7 | Int(input.byte() & 0x7F) }

@@ -1,6 +1,7 @@
 /// Chooses the decoder for a type, and decodes lists, sets and sorted sets.
 extension RDBReader {
     mutating func value(ofType number: UInt8) throws(RDBError) -> RDBValue {
+        if version.isValkey, number == RDBType.earlyExpiringHashListpack.rawValue { throw try skipPathHash() }
         guard let type = RDBType(rawValue: number), !version.isValkey || number <= RDBType.earlyExpiringHash.rawValue else {
             throw .unsupported("values of RDB type \(number)")
         }
@@ -36,7 +37,10 @@ extension RDBReader {
         case .earlyModule, .module: throw .unsupported("values of the module type \(Self.moduleTypeName(try number()))")
         case .templateHash, .templateHashListpack, .sharedTemplateHash, .sharedTemplateHashListpack:
             return try HashTemplate.hash(of: type, from: &self)
-        case .array: throw .unsupported("arrays")
+        case .bitmap: return try bitmap()
+        case .expiringSet, .expiringSetListpack: return try expiringSet(type)
+        case .rateLimiter: throw try skipRateLimiter()
+        case .array: throw try skipArray()
         case .keyMetadata: throw .unsupported("keys with metadata of a module")
         }
     }

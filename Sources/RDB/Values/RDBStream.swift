@@ -71,4 +71,7 @@ package struct RDBStream: Equatable, Sendable {
     package var groups: [Group] = []
 
     package init() {}
+
+    /// True if no encoding of it suits all releases of Redis and Valkey (`ListpackForm`).
+    package var dependsOnRelease: Bool { strings.withView { $0.contains { ListpackForm.differ(forLength: $0.count) } } }
 }

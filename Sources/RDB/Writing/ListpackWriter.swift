@@ -1,7 +1,20 @@
+/// Servers disagree on an element of 16,383, 2,097,151 or 268,435,455 bytes, and crash on the other side's form.
+enum ListpackForm {
+    /// Up to Redis 8.6 and Valkey 9.0, its size has a needless byte.
+    case padded
+    case compact
+
+    /// Whether the forms differ for a string of this length.
+    static func differ(forLength length: Int) -> Bool { [16_383, 2_097_151, 268_435_455].contains(length + 5) }
+}
+
 /// Builds a `Listpack`.
 struct ListpackWriter {
+    private let form: ListpackForm
     private var elements: [UInt8] = []
     private var count: Int = 0
+
+    init(_ form: ListpackForm = .padded) { self.form = form }
 
     mutating func append(integer: Int64) {
         let start: Int = elements.count
@@ -42,16 +55,15 @@ struct ListpackWriter {
         return bytes
     }
 
-    /// Redis 7 spends a needless byte on the sizes 16,383, 2,097,151 and 268,435,455. Redis 8.8 and Valkey 9.1 do not, and neither
-    /// side reads the other's form. This is the form of Redis 7, whose RDB version the payload names.
-    private static func backLengthBytes(for size: Int) -> Int {
-        size <= 127 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : size < 268_435_455 ? 4 : 5
+    private func backLengthBytes(for size: Int) -> Int {
+        let padded: Int = form == .padded ? size + 1 : size
+        return size < 1 << 7 ? 1 : padded < 1 << 14 ? 2 : padded < 1 << 21 ? 3 : padded < 1 << 28 ? 4 : 5
     }
 
     /// Writes the element's size, seven bits a byte, highest first. All bytes but the first have the eighth bit set.
     private mutating func endElement(from start: Int) {
         let size: Int = elements.count - start
-        let width: Int = Self.backLengthBytes(for: size)
+        let width: Int = backLengthBytes(for: size)
         for index in 0..<width {
             let bits: UInt8 = UInt8(size >> (7 * (width - 1 - index)) & 0x7F)
             elements.append(index == 0 ? bits : bits | 0x80)

@@ -6,18 +6,22 @@ extension RDBWriter {
     private static let nodeEntriesMax: Int = 100
     private static let nodeBytesMax: Int = 4_096
 
-    mutating func write(stream: RDBStream) {
-        write(type: .stream2)
+    /// - Parameter type: `stream` leaves out the counters.
+    mutating func write(stream: RDBStream, as type: RDBType = .stream2, in form: ListpackForm = .padded) {
+        write(type: type)
         stream.strings.withView { strings in
             let nodes: [ArraySlice<RDBStream.Entry>] = Self.nodes(of: stream.entries, strings)
             write(count: nodes.count)
-            for node in nodes { write(node: node, strings) }
+            for node in nodes { write(node: node, strings, in: form) }
         }
         write(count: stream.entries.count)
-        for id in [stream.lastID, stream.entries.first?.id ?? .zero, stream.maxDeletedID] { write(id: id) }
-        write(number: stream.entriesAdded)
+        write(id: stream.lastID)
+        if type == .stream2 {
+            for id in [stream.entries.first?.id ?? .zero, stream.maxDeletedID] { write(id: id) }
+            write(number: stream.entriesAdded)
+        }
         write(count: stream.groups.count)
-        for group in stream.groups { write(group: group) }
+        for group in stream.groups { write(group: group, hasCounter: type == .stream2) }
     }
 
     private mutating func write(id: RDBStream.ID) {
@@ -45,9 +49,9 @@ extension RDBWriter {
         return nodes
     }
 
-    private mutating func write(node: ArraySlice<RDBStream.Entry>, _ strings: RDBStrings.View) {
+    private mutating func write(node: ArraySlice<RDBStream.Entry>, _ strings: RDBStrings.View, in form: ListpackForm) {
         let first: RDBStream.Entry = node[node.startIndex]
-        var list: ListpackWriter = ListpackWriter()
+        var list: ListpackWriter = ListpackWriter(form)
         for count in [node.count, 0, first.fieldCount] { list.append(integer: Int64(count)) }
         for field in first.fields { list.append(string: strings[field]) }
         list.append(integer: 0)
@@ -59,10 +63,10 @@ extension RDBWriter {
 
     // MARK: Groups
 
-    private mutating func write(group: RDBStream.Group) {
+    private mutating func write(group: RDBStream.Group, hasCounter: Bool) {
         write(string: group.name)
         write(id: group.lastID)
-        write(number: UInt64(truncatingIfNeeded: group.entriesRead ?? -1))
+        if hasCounter { write(number: UInt64(truncatingIfNeeded: group.entriesRead ?? -1)) }
         write(count: group.pending.count)
         var owned: [[RDBStream.ID]] = Array(repeating: [], count: group.consumers.count)
         for pending in group.pending {

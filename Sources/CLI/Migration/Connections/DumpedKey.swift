@@ -33,7 +33,7 @@ extension RDBError {
         case .wrongChecksum: "its checksum does not match"
         case .unknownVersion(let version): "Torc does not read RDB version \(version)"
         case .damaged(let how): how
-        case .unsupported(let what): "Torc does not support \(what)"
+        case .unsupported(let what), .skipped(let what): "Torc does not support \(what)"
         case .stringTooLong: "a string is too long"
         case .tooLarge: "a value needs more than half of this machine's memory"
         }
