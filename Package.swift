@@ -143,7 +143,7 @@ let package = Package(
             on: ["TorcStore", "TorcModel", "TorcBase", "CTorcAIO", "CTorcGNU", "CTorcRocksDB", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcCrypto", on: ["TorcBase", "CTorcOpenSSL"]),
         layer("TorcUV", on: ["TorcBase", "TorcCrypto", "CTorcUV"]),
-        layer("TorcS3", on: ["TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat"]),
+        layer("TorcS3", on: ["TorcProtocol", "TorcBase", "TorcCrypto", "CTorcCurl", "CTorcExpat", "CTorcGNU"]),
         layer("TorcClient", on: ["TorcRedis", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto"]),
         layer("TorcFlags", on: ["CTorcGNU", "CTorcCommit"]),
         layer("TorcConsole", on: ["TorcFlags", "TorcBase", "TorcCrypto"]),

@@ -5,7 +5,8 @@ import TorcS3
 
 /// Opens backups by their paths, which are files, `-` for a pipe, or `s3://bucket/name`. With keys, all of them are encrypted.
 package final class BackupStore {
-    package typealias Item = (name: String, path: String, size: UInt64)
+    /// The stamp changes with every write to the file.
+    package typealias Item = (name: String, path: String, size: UInt64, stamp: String)
 
     private let keys: BackupKeys?
     private var client: S3Client?
@@ -21,10 +22,12 @@ package final class BackupStore {
 
     // MARK: Files
 
-    package func create(_ path: String) throws(CLIError) -> any ByteSink {
+    /// - Parameter expectedBytes: roughly; it matters above 50 GB in S3.
+    package func create(_ path: String, expectedBytes: UInt64 = 0) throws(CLIError) -> any ByteSink {
         let sink: any ByteSink =
             S3Location.isLocation(path)
-            ? try withObject(path, "write") { client throws(S3Error) in try S3Sink(path, by: client) }
+            ? try withObject(path, "write") { client throws(S3Error) in try S3Sink(path, by: client, expectedBytes: expectedBytes)
+            }
             : try BackupFile.create(path)
         guard let keys else { return sink }
         do throws(CLIError) { return try EncryptingSink(to: sink, with: keys) } catch {
@@ -71,11 +74,13 @@ package final class BackupStore {
 
     /// The regular files, in the order of their names.
     package func list(_ folder: String, startingWith start: String = "") throws(CLIError) -> [Item] {
-        let files: [(name: String, size: UInt64)] =
+        let files: [S3Client.Item] =
             S3Location.isLocation(folder)
             ? try withS3(folder, "list") { client, location throws(S3Error) in try client.list(location, startingWith: start) }
             : try Self.files(in: folder).filter { $0.name.hasPrefix(start) }
-        return files.map { ($0.name, Self.path(of: $0.name, in: folder), $0.size) }.sorted { $0.name < $1.name }
+        return files.map { ($0.name, Self.path(of: $0.name, in: folder), $0.size, "\($0.size) \($0.tag)") }.sorted {
+            $0.name < $1.name
+        }
     }
 
     /// Succeeds too if there is no such file.
@@ -87,12 +92,12 @@ package final class BackupStore {
         }
     }
 
-    private static func files(in folder: String) throws(CLIError) -> [(name: String, size: UInt64)] {
+    private static func files(in folder: String) throws(CLIError) -> [S3Client.Item] {
         guard let names = BlockingFile.names(in: folder) else { throw BackupFile.failure("cannot list \(folder)") }
         return names.compactMap { name in
             var status: stat = stat()
             return stat("\(folder)/\(name)", &status) == 0 && status.st_mode & S_IFMT == S_IFREG
-                ? (name, UInt64(status.st_size)) : nil
+                ? (name, UInt64(status.st_size), "\(status.st_ino) \(status.st_ctim.tv_sec).\(status.st_ctim.tv_nsec)") : nil
         }
     }
 

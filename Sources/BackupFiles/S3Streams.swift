@@ -22,8 +22,8 @@ final class S3Sink: ByteSink {
     let name: String
     private let upload: S3Upload
 
-    init(_ name: String, by client: S3Client) throws(S3Error) {
-        (self.name, upload) = (name, S3Upload(to: try S3Location(name), by: client))
+    init(_ name: String, by client: S3Client, expectedBytes: UInt64) throws(S3Error) {
+        (self.name, upload) = (name, S3Upload(to: try S3Location(name), by: client, expectedBytes: expectedBytes))
     }
 
     func write(_ bytes: [UInt8]) throws(CLIError) {
@@ -39,6 +39,8 @@ final class S3Sink: ByteSink {
 
 extension CLIError {
     init(_ error: S3Error, doing action: String? = nil) {
-        self.init(message: (action.map { $0 + ": " } ?? "") + error.message, code: error.isTransient ? .unavailable : .usage)
+        self.init(
+            message: (action.map { $0 + ": " } ?? "") + error.message, code: error.isTransient ? .unavailable : .usage,
+            isDenied: error.isDenied)
     }
 }

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcProtocol
 
 /// Which node leads which slot, as this client knows it. A hint: every node serves every key, so where it is wrong a request
 /// takes one hop more, and no request waits for it.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcProtocol
 
 /// Leaving a node that says it is cut off from the majority of its ring.
 ///

@@ -1,3 +1,5 @@
+import TorcProtocol
+
 /// What became of a ring: its latest changes, at most 1,000, at every node the same.
 public struct TorcHistory: Equatable, Sendable {
     /// A FLUSHDB, FLUSHALL or SWAPDB that a client has sent.

@@ -10,6 +10,12 @@ package enum Crypto {
         return digest
     }
 
+    /// Only for protocols that ask for it as a checksum. Nil if OpenSSL is configured without it.
+    package static func md5(_ bytes: [UInt8]) -> [UInt8]? {
+        var digest: [UInt8] = Array(repeating: 0, count: 16)
+        return torc_md5(bytes, bytes.count, &digest) ? digest : nil
+    }
+
     /// HMAC-SHA-256.
     package static func hmac(_ bytes: [UInt8], key: [UInt8]) throws(CryptoError) -> [UInt8] {
         var digest = [UInt8](repeating: 0, count: 32)

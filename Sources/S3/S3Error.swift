@@ -5,9 +5,11 @@ package struct S3Error: Error, Equatable {
     package var code: String = ""
     /// True if the same request may succeed later.
     package var isTransient: Bool = false
+    /// True if the credentials are wrong or have expired, or lack a permission.
+    package var isDenied: Bool = false
 
-    init(_ message: String, code: String = "", isTransient: Bool = false) {
-        (self.message, self.code, self.isTransient) = (message, code, isTransient)
+    init(_ message: String, code: String = "", isTransient: Bool = false, isDenied: Bool = false) {
+        (self.message, self.code, self.isTransient, self.isDenied) = (message, code, isTransient, isDenied)
     }
 }
 
@@ -35,7 +37,8 @@ extension S3Error {
             .filter { !$0.isEmpty }.joined(separator: ": ")
         self.init(
             "the store says \(reason)" + (Self.advice[code].map { " (\($0))" } ?? ""), code: code,
-            isTransient: Self.transientStatuses.contains(status) || Self.transientCodes.contains(code))
+            isTransient: Self.transientStatuses.contains(status) || Self.transientCodes.contains(code),
+            isDenied: [401, 403].contains(status) || ["ExpiredToken", "InvalidToken", "TokenRefreshRequired"].contains(code))
     }
 
     static func unexpected(_ what: String) -> S3Error { S3Error("the store's reply has no \(what): check the endpoint") }

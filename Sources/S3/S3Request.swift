@@ -1,3 +1,6 @@
+import TorcBase
+import TorcCrypto
+
 /// One request of S3's REST API.
 struct S3Request {
     let method: String
@@ -14,10 +17,22 @@ struct S3Request {
 
     init(_ method: String, bucket: String, key: String = "") { (self.method, self.bucket, self.key) = (method, bucket, key) }
 
-    /// Debian 12's libcurl signs the path and query as they are, so they must be in canonical form: encoded, sorted, each with `=`.
+    /// As `HTTPCall.target`.
     var target: String {
         let pairs: [String] = query.sorted { $0.key < $1.key }.map { "\($0.key)=\(PercentEncoding.encode($0.value))" }
         return "/" + PercentEncoding.encode(key, keepsSlashes: true) + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
+    }
+
+    func call(to base: String) -> HTTPCall {
+        var call: HTTPCall = HTTPCall(
+            method: method, base: base, target: target, headers: headers, body: body, silenceSeconds: silenceSeconds)
+        guard let body else { return call }
+        call.headers["content-type"] = headers["content-type"] ?? "application/octet-stream"
+        // A bucket with Object Lock takes no object or part without it.
+        if method == "PUT" {
+            call.headers["content-md5"] = Crypto.md5(body).map { String(decoding: Base64.encode($0), as: UTF8.self) }
+        }
+        return call
     }
 }
 

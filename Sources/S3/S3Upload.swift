@@ -12,21 +12,27 @@ package final class S3Upload {
 
     private let client: S3Client
     private let object: S3Location
+    private let partBytes: Int
     private let mark: String = PercentEncoding.hex(Crypto.randomBytes(16))
     private var unsent: [UInt8] = []
     private var uploadID: String?
     private var partTags: [String] = []
 
-    package init(to object: S3Location, by client: S3Client) { (self.client, self.object) = (client, object) }
+    package init(to object: S3Location, by client: S3Client, expectedBytes: UInt64 = 0) {
+        (self.client, self.object, partBytes) = (client, object, Self.partBytes(expecting: expectedBytes))
+    }
 
-    /// S3 takes 10,000 parts of 5 MiB or more. They start small to save memory, and grow so that 7 TiB fit.
-    static func size(ofPart index: Int) -> Int { (8 << 20) << (index / 1_000) }
+    /// S3 takes 10,000 parts of 5 MiB to 5 GiB, and Cloudflare R2 wants all but the last of one size. So they are made large enough for
+    /// eight times the expected size.
+    static func partBytes(expecting bytes: UInt64) -> Int {
+        Int(min(max((bytes / UInt64(partsMax / 8)) >> 20 + 1, 8), 5 << 10)) << 20
+    }
 
     package func write(_ bytes: [UInt8]) throws(S3Error) {
         unsent += bytes
-        while case let size = Self.size(ofPart: partTags.count), unsent.count > size {
-            try send(part: Array(unsent[..<size]))
-            unsent.removeFirst(size)
+        while unsent.count > partBytes {
+            try send(part: Array(unsent[..<partBytes]))
+            unsent.removeFirst(partBytes)
         }
     }
 

@@ -1,3 +1,4 @@
+import TorcProtocol
 import XCTest
 
 @testable import TorcClient

@@ -1,5 +1,6 @@
 import TorcClient
 import TorcModel
+import TorcProtocol
 import XCTest
 
 /// Collections by JSON, HTTP, `TorcClient` and `torc`, on real nodes.

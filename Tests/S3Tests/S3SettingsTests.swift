@@ -18,14 +18,40 @@ final class S3SettingsTests: XCTestCase {
             "[default]\nregion = eu-west-1\n[profile vault]\nendpoint_url = http://store:9000/\ndynamodb =\n  endpoint_url = http://other\n[profile own]\nservices = mine\n[services mine]\ns3 =\n  endpoint_url = http://mine\n"
             .write(toFile: home + "/.aws/config", atomically: false, encoding: .utf8)
         let usual = try settings(["HOME": home])
-        XCTAssertEqual([usual.accessKey, usual.secretKey, usual.sessionToken, usual.region], ["a", "b", nil, "eu-west-1"])
+        XCTAssertEqual(try usual.credentialSource(), .given(try Credentials(key: "a", secret: "b")))
+        XCTAssertEqual(usual.region, "eu-west-1")
         let vault = try settings(["HOME": home, "AWS_PROFILE": "vault"])
-        XCTAssertEqual([vault.accessKey, vault.secretKey, vault.sessionToken], ["c", "d==", "e"])
+        XCTAssertEqual(try vault.credentialSource(), .given(try Credentials(key: "c", secret: "d==", token: "e")))
         XCTAssertEqual(vault.url(of: "data"), "http://store:9000/data")
         XCTAssertEqual(
             try settings(login.merging(["HOME": home, "AWS_PROFILE": "own"]) { $1 }).url(of: "data"), "http://mine/data")
         let mixed = try settings(login.merging(["HOME": home, "AWS_PROFILE": "vault"]) { $1 })
-        XCTAssertEqual([mixed.accessKey, mixed.sessionToken], ["the-key-id", nil])
+        XCTAssertEqual(try mixed.credentialSource(), .given(try Credentials(key: "the-key-id", secret: "the-secret")))
+    }
+
+    private func settings(file text: String, _ variables: [String: String] = [:]) throws -> S3Settings {
+        let path = NSTemporaryDirectory() + "/torc-s3-\(UUID())"
+        try text.write(toFile: path, atomically: false, encoding: .utf8)
+        addTeardownBlock { try FileManager.default.removeItem(atPath: path) }
+        return try settings(variables.merging(["AWS_SHARED_CREDENTIALS_FILE": path]) { $1 })
+    }
+
+    func test_endpoint_inTheCredentialsFile_counts_alsoWithAByteOrderMark() throws {
+        for start in ["", "\u{FEFF}"] {
+            let found = try settings(file: start + "[default]\r\nendpoint_url = http://store\r\n", login)
+            XCTAssertEqual(found.url(of: "data"), "http://store/data")
+        }
+    }
+
+    /// Choosing a source sends nothing.
+    func test_metadataService_isChosenOnlyIfAVariableOrTheProfileAsks() throws {
+        XCTAssertThrowsError(try settings([:])) { XCTAssertTrue("\($0)".contains("no credentials")) }
+        let (asking, mock) = ("[default]\ncredential_source = Ec2InstanceMetadata\n", "http://127.0.0.1:9")
+        XCTAssertEqual(try settings(["AWS_EC2_METADATA_SERVICE_ENDPOINT": mock]).credentialSource(), .instance(endpoint: mock))
+        XCTAssertEqual(
+            try settings(file: asking + "ec2_metadata_service_endpoint = \(mock)").credentialSource(), .instance(endpoint: mock))
+        XCTAssertThrowsError(try settings(file: "[default]\nec2_metadata_service_endpoint = \(mock)"))
+        XCTAssertThrowsError(try settings(file: asking, ["AWS_EC2_METADATA_DISABLED": "true"]))
     }
 
     func test_url_forAWS_hasTheBucketInTheHostUnlessItHasDots() throws {

@@ -9,7 +9,7 @@ package enum BlockingFile {
         var (bytes, buffer): ([UInt8], [UInt8]) = ([], Array(repeating: 0, count: 1 << 14))
         while true {
             let count: Int = read(descriptor, &buffer, buffer.count)
-            guard count > 0 else { return count == 0 ? String(decoding: bytes, as: UTF8.self) : nil }
+            guard count > 0 else { return count == 0 ? String(decoding: TextFile.utf8(of: bytes), as: UTF8.self) : nil }
             bytes += buffer[..<count]
         }
     }

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcClient
 import TorcModel
+import TorcProtocol
 
 /// Requests of HTTP, each of which is answered in its turn.
 extension ServerLine {
@@ -37,7 +38,8 @@ extension ServerLine {
         case 403 where reportsDenial: throw .denied(Self.reason(body))
         // Else there is no room for more.
         case 503 where !isPassing: throw CLIError(message: Self.reason(body), code: .unavailable)
-        case 503, 504: throw .unreachable(Self.reason(body))
+        // The password may have changed, and its file with it.
+        case 401, 503, 504: throw .unreachable(Self.reason(body))
         default: throw .refused(Self.reason(body))
         }
     }

@@ -22,3 +22,8 @@ int torc_getopt_step(struct torc_getopt *walk, int argc, char *const *argv, cons
 }
 
 int torc_may_restart(void) { return getauxval(AT_SECURE) == 0 && getauxval(AT_BASE) != 0; }
+
+bool torc_parse_time(const char *text, const char *format, struct tm *parts) {
+    const char *rest = strptime(text, format, parts);
+    return rest && !*rest;
+}

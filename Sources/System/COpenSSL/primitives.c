@@ -10,6 +10,10 @@ void torc_sha256(const void *bytes, size_t count, uint8_t *digest) {
     OPENSSL_cleanse(&context, sizeof context);
 }
 
+bool torc_md5(const void *bytes, size_t count, uint8_t *digest) {
+    return EVP_Q_digest(NULL, "MD5", NULL, count ? bytes : "", count, digest, NULL);
+}
+
 bool torc_hmac(const void *key, size_t key_count, const void *bytes, size_t count, uint8_t *digest) {
     return EVP_Q_mac(NULL, "HMAC", NULL, "SHA256", NULL, key_count ? key : "", key_count, bytes, count, digest, 32, NULL);
 }

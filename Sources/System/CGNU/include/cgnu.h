@@ -1,11 +1,13 @@
 /* What of glibc is out of Swift's reach: getopt_long_only, declared only under _GNU_SOURCE and with its state in globals;
-   getauxval; mallopt and wmemchr, which have no header there. */
+   getauxval; strptime; mallopt and wmemchr, which have no header there. */
 #pragma once
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
 #include <getopt.h>
 #include <malloc.h>
+#include <stdbool.h>
+#include <time.h>
 #include <wchar.h>
 
 #ifdef __cplusplus
@@ -27,6 +29,9 @@ int torc_getopt_step(struct torc_getopt *walk, int argc, char *const *argv, cons
 /* Whether the program, begun anew, would find glibc's settings in its environment: not where it has more rights than who
    started it, nor where it was started by naming the dynamic loader, which is what would begin anew. */
 int torc_may_restart(void);
+
+/* strptime. False unless the format takes all of the text. */
+bool torc_parse_time(const char *text, const char *format, struct tm *parts);
 
 #ifdef __cplusplus
 }

@@ -13,6 +13,7 @@ typedef struct { char text[768]; } torc_problem;
 const char *torc_take_reason(void);
 
 void torc_sha256(const void *bytes, size_t count, uint8_t *digest);
+bool torc_md5(const void *bytes, size_t count, uint8_t *digest);
 bool torc_hmac(const void *key, size_t key_count, const void *bytes, size_t count, uint8_t *digest);
 bool torc_hkdf(const void *secret, size_t secret_count, const void *salt, size_t salt_count, const char *purpose,
                uint8_t *key, size_t key_count);

@@ -1,5 +1,3 @@
-import TorcProtocol
-
 /// Reads a JSON text (RFC 8259) into a tree. What it takes is bounded by the text's length and by `depthMax`.
 package struct JSONReader {
     private static let depthMax = 16
