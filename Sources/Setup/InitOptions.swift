@@ -12,6 +12,8 @@ package struct InitOptions: Equatable {
     var authorityKey: String?
     var zone: String?
     private(set) var nodes: [NodeAddress] = []
+    /// Those that were named without a port.
+    private(set) var portless: [NodeAddress] = []
 
     /// In the order of their first nodes.
     var hosts: [String] {
@@ -53,6 +55,7 @@ package struct InitOptions: Equatable {
             throw UsageError("\(address) is named twice: give each node of a machine its own port")
         }
         nodes.append(address)
+        if NodeAddress(text) == nil { portless.append(address) }
     }
 
     private func check() throws(UsageError) {

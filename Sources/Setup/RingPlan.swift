@@ -20,6 +20,8 @@ struct RingPlan {
     /// Lines of TOML: the top-level settings, then all tables but `[[nodes]]`.
     private var settings: [String] = []
     private(set) var nodes: [Node] = []
+    /// Of a machine's first node.
+    private var (sentinelPort, readOnlyPort): (Int, Int) = (26_379, 26_479)
 
     init(layout: DatabaseLayout, masterName: String) {
         settings = layout == .single ? ["db0 = \"single\""] : []
@@ -57,6 +59,9 @@ struct RingPlan {
             guard let id = entry["id"], let address = entry["address"].flatMap({ NodeAddress($0) }) else { break }
             nodes.append(Node(id: id, address: address, zone: entry["zone"] ?? (id == own["id"] ? own["zone"] : nil)))
         }
+        let first: [String: String] = entries.first { $0["sentinel-addr"] != nil } ?? own
+        sentinelPort = first["sentinel-addr"].flatMap { NodeAddress($0) }.map { Int($0.port) } ?? sentinelPort
+        readOnlyPort = first["readonly-port"].flatMap { UInt16($0) }.map(Int.init) ?? readOnlyPort
         guard !nodes.isEmpty, nodes.count == entries.count else {
             throw file.failure("list each node under [[nodes]], with its id and address")
         }
@@ -82,7 +87,13 @@ struct RingPlan {
         if options.zone == nil, let named = zones.first(where: { Self.lastNumber(of: "machine", in: [$0]) == 0 }) {
             throw UsageError("the ring has zones such as \(named); name the new machine's with -zone")
         }
-        for address in options.nodes {
+        let usualPort: UInt16? = nodes.first?.address.port
+        for given in options.nodes {
+            let address: NodeAddress = NodeAddress(
+                host: given.host, port: options.portless.contains(given) ? usualPort ?? given.port : given.port)
+            guard !nodes.contains(where: { $0.address == address }) else {
+                throw UsageError("\(address) is named twice: give each node of a machine its own port")
+            }
             let machine: Int = Self.lastNumber(of: "machine", in: zones) + 1 + (options.hosts.firstIndex(of: address.host) ?? 0)
             let zone: String? = options.zone ?? (sharesMachines || !zones.isEmpty ? "machine\(machine)" : nil)
             nodes.append(Node(id: "node\(Self.lastNumber(of: "node", in: nodes.map(\.id)) + 1)", address: address, zone: zone))
@@ -99,23 +110,23 @@ struct RingPlan {
         let own: [Node] = nodes(on: host)
         if own.count == 1 {
             let everywhere: NodeAddress = NodeAddress(host: host.contains(":") ? "::" : "0.0.0.0", port: own[0].address.port)
-            lines += ["id = \"\(own[0].id)\"", "addr = \"\(everywhere)\""] + Self.sentinelPorts(on: everywhere.host, rank: 0)
+            lines += ["id = \"\(own[0].id)\"", "addr = \"\(everywhere)\""] + sentinelPorts(on: everywhere.host, rank: 0)
         }
         lines += settings
         for node in nodes {
             lines += ["", "[[nodes]]", "id = \"\(node.id)\"", "address = \"\(node.address)\""]
             if own.count > 1, let rank = own.firstIndex(where: { $0.id == node.id }) {
-                lines += Self.sentinelPorts(on: host, rank: rank)
+                lines += sentinelPorts(on: host, rank: rank)
             }
             if let zone = node.zone { lines.append("zone = \"\(zone)\"") }
         }
         return lines.joined(separator: "\n") + "\n"
     }
 
-    private static func sentinelPorts(on host: String, rank: Int) -> [String] {
+    private func sentinelPorts(on host: String, rank: Int) -> [String] {
         [
-            "sentinel-addr = \"\(NodeAddress(host: host, port: UInt16(clamping: 26_379 + rank)))\"",
-            "readonly-port = \(26_479 + rank)",
+            "sentinel-addr = \"\(NodeAddress(host: host, port: UInt16(clamping: sentinelPort + rank)))\"",
+            "readonly-port = \(readOnlyPort + rank)",
         ]
     }
 

@@ -181,6 +181,15 @@ class InitTests(unittest.TestCase):
         for name in 'password', 'sentinel-password', 'ring.secret', 'ca.crt':
             self.assertEqual((out / 'e' / name).read_bytes(), before[out / 'm' / name])
 
+    def test_an_added_machine_gets_the_ports_of_the_first(self):
+        out = Path(folder('torc-init.'), 'ring')
+        self.assertEqual(self.torc('init', 'a:6379', 'b:6379', 'c:6379', '-out', out)[0], 0)
+        first = out / 'a' / 'torc.toml'
+        first.write_text(first.read_text().replace('26379', '5000').replace('26479', '5001'))
+        self.assertEqual(self.torc('init', '-add', 'd', '-out', out)[0], 0)
+        added = tomllib.loads((out / 'd' / 'torc.toml').read_text())
+        self.assertEqual([added[name] for name in ('addr', 'sentinel-addr', 'readonly-port')], ['0.0.0.0:6379', '0.0.0.0:5000', 5001])
+
     def test_bad_arguments_and_a_folder_that_exists_get_one_line_and_nothing_is_written(self):
         parent = Path(folder('torc-init.'))
         for words in ([], ['a', 'a:8081'], ['a,b'], ['../a'], ['0.0.0.0'], ['a:0'], ['a', '-sentinel-name', 'a"b'], ['a', '-out', parent],
