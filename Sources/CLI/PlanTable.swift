@@ -3,12 +3,8 @@ import TorcClient
 
 /// A plan as people read it.
 enum PlanTable {
-    private static let splitWarning: [String] = [
-        "the ring is one shard now, and would split into several; for applications this means:",
-        "  a pipeline in database 0 keeps its order only for each key, and MGET may see a part of an MSET",
-        "  commands, transactions and scripts on keys of several slots stay atomic, but are slower",
-        "  a transaction or script cannot SELECT another database, nor use MOVE, SWAPDB or FLUSHALL",
-    ]
+    private static let splitWarning: String =
+        "the ring is one shard now, and would split into several: commands on keys of several shards stay atomic, but are slower"
 
     static func lines(of plan: TorcPlan) -> [String] {
         var lines = [summary(of: plan)]
@@ -16,7 +12,7 @@ enum PlanTable {
             let whom = plan.silent.isEmpty ? "" : "; no answer from \(plan.silent.joined(separator: ", "))"
             lines.append("\(plan.unknownSlots) slots count as empty: nobody said what they hold\(whom)")
         }
-        if plan.splitsRing { lines += splitWarning }
+        if plan.splitsRing { lines.append(splitWarning) }
         if let leads = leads(of: plan) { lines.append(leads) }
         if !plan.moves.isEmpty {
             lines += Columns.lines(
