@@ -116,12 +116,18 @@ class AppendOnlyFiles(FileCase):
 
     def test_keys_of_commands_that_cannot_be_replayed_are_named(self):
         path = self.write('appendonly.aof', aof('JSON.SET doc $ 1', 'RENAME doc moved', 'JSON.SET gone $ 1', 'DEL gone', 'JSON.SET a $ 1', 'SET a 1',
-                                                'SADD set x', 'SLATER set x', 'SUNIONSTORE derived set'))
+                                                'SADD set x', 'BF.ADD set x', 'SUNIONSTORE derived set'))
         text = self.torc('import', path, code=2)
         for words in '3 keys cannot', '"moved"', '"set"', '"derived"', 'JSON.SET': self.assertIn(words, text)
         self.assert_empty()
         self.torc('import', path, '-skip-unsupported')
         self.assertEqual(self.strings(), {'a': '1'})
+
+    def test_a_command_whose_effect_is_unknown_ends_the_import(self):
+        for line in 'LMOVEM a b LEFT RIGHT', 'TRIMSLOTS RANGES 1 0 16383', 'FT._CREATEIFNX index SCHEMA f TEXT', 'JSON.MSET c $ 1 b $ 1':
+            path = self.write('appendonly.aof', aof('RPUSH a 1', 'RPUSH b 2', line, 'DEL a c RANGES index'))
+            self.assertRegex(self.torc('import', path, '-skip-unsupported', code=2), f'(?i){line.split()[0]}.*BGREWRITEAOF')
+            self.assert_empty()
 
 
 class Dumps(FileCase):

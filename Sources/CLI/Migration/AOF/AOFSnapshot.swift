@@ -11,6 +11,13 @@ final class AOFSnapshot: Snapshot {
     private static let ignored: Set<String> = [
         "ping", "publish", "spublish", "script", "multi", "exec", "xcfgset", "xidmprecord",
     ]
+    /// Commands that Torc lacks, and that are known to write only the key that they name first. What any other would do is unknown.
+    private static let firstKeyWriters: Set<String> = [
+        "vadd", "vrem", "vsetattr", "xnack", "arset", "armset", "ardel", "ardelrange", "arinsert", "arring", "arseek",
+    ]
+    /// The same for all commands of these modules, except JSON.MSET and the rules of time series.
+    private static let firstKeyModules: [String] = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest.", "ts."]
+    private static let otherKeyWriters: Set<String> = ["json.mset", "ts.madd", "ts.createrule", "ts.deleterule"]
     private static let advice: String = "run BGREWRITEAOF or SAVE on Redis, and import the result"
 
     private let keyspace: ReplayKeyspace
@@ -80,8 +87,9 @@ final class AOFSnapshot: Snapshot {
         func key(_ index: Int) -> KeyName { KeyName(database, arguments[index]) }
         guard !Self.ignored.contains(command.name), !command.isDuplicate else { return }
         guard let info = CommandTable.find(arguments[0][...]) else {
-            // Nearly all commands of modules and of later releases write the key that they name first.
-            guard arguments.count > 1 else { throw RedisFault("ERR Torc does not have it; \(Self.advice)") }
+            guard arguments.count > 1, Self.writesOnlyFirstKey(command.name) else {
+                throw RedisFault("ERR Torc does not have it; \(Self.advice)")
+            }
             return keyspace.markUnsupported(key(1), "the command \(KeyName.shown(arguments[0]))")
         }
         guard info.accepts(count: arguments.count) else { throw .arity(command.name) }
@@ -106,6 +114,10 @@ final class AOFSnapshot: Snapshot {
                 keyspace.markUnsupported(KeyName(database, name), obstacle)
             }
         }
+    }
+
+    private static func writesOnlyFirstKey(_ name: String) -> Bool {
+        firstKeyWriters.contains(name) || firstKeyModules.contains(where: name.hasPrefix) && !otherKeyWriters.contains(name)
     }
 
     private func change(_ command: FunctionCommand) throws(RedisFault) {
