@@ -158,7 +158,8 @@ let package = Package(
             "TorcProcedures",
             on: ["TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcLua"]),
         layer(
-            "TorcSnapshot", on: ["TorcCommands", "TorcConsole", "TorcRedis", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase"]),
+            "TorcSnapshot",
+            on: ["TorcCommands", "TorcConsole", "TorcRedis", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcZstd"]),
         layer(
             "TorcConnections",
             on: [
@@ -166,7 +167,7 @@ let package = Package(
                 "CTorcCommit",
             ]),
         layer("TorcRedisServer", on: ["TorcConnections", "TorcProcedures", "TorcEngine", "TorcRDB", "TorcSnapshot"]),
-        layer("TorcHTTPServer", on: ["TorcConnections", "CTorcBoard"]),
+        layer("TorcHTTPServer", on: ["TorcConnections", "TorcSnapshot", "CTorcBoard"]),
         layer("TorcServer", on: ["TorcRedisServer", "TorcHTTPServer", "TorcConnections", "TorcStorage"]),
         tool("TorcHistory", on: ["TorcBase"]),
         tool(

@@ -157,6 +157,13 @@ groups:
           summary: "The archive of ring {{ or $labels.ring_id $labels.job }} is {{ $value | humanizeDuration }} behind"
           description: Later changes cannot be restored. Check that torc archive runs, and read its log.
           runbook: /usr/share/doc/torc/docs/operating/runbook.md#torcarchivebehind
+      - alert: TorcArchiveGap
+        expr: max without (instance, pod) (delta(torc_archive_gaps[1h]) + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive of ring {{ or $labels.ring_id $labels.job }} has a new gap"
+          description: Some times cannot be restored. The archive's log says why, and torc verify lists the times that can.
+          runbook: /usr/share/doc/torc/docs/operating/runbook.md#torcarchivegap
       - alert: TorcStandbyBehind
         expr: min without (instance, pod) (torc_standby_lag_seconds + ignoring (ring_id) group_left (ring_id) torc:ring_id) > 30
         for: 2m

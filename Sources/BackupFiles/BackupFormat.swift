@@ -5,15 +5,17 @@ import TorcConsole
 package enum BackupFormat {
     /// Raised with every change that an older `torc` cannot read.
     ///
-    /// No checksum covers the number, so any two formats differ in at least two bits: 3, 5, 6, 9, 10 and 12 do not exist.
-    package static let number: UInt32 = 8
+    /// No checksum covers the number, so any two formats differ in at least two bits: each has an odd number of ones.
+    package static let number: UInt32 = 14
     /// The last format without users and settings.
     package static let keysOnlyNumber: UInt32 = 4
     /// An encrypted file, whose content is a backup of another format.
     static let encryptedNumber: UInt32 = 11
     /// A segment of an archive.
-    package static let changesNumber: UInt32 = 13
-    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, 7, number, changesNumber]
+    package static let changesNumber: UInt32 = 16
+    /// A segment that names neither its history nor the content of its snapshot.
+    package static let firstChangesNumber: UInt32 = 13
+    private static let readableNumbers: [UInt32] = [1, 2, keysOnlyNumber, 7, 8, number, firstChangesNumber, changesNumber]
     private static let magic = Array("TORCBKUP".utf8)
     package static let bytes = magic.count + 4
 

@@ -136,13 +136,14 @@ enum Command: Equatable {
         RESTORE file -key-file f     … from an encrypted backup
         RESTORE file -prefix text    … only the keys with this prefix, to a ring that may have others
         RESTORE file -no-users       … without the users; also -no-settings, and -no-keys for a ring that has its keys
-        RESTORE file -replace-users  … and overwrites users that the ring already has
+        RESTORE file -replace-users  … and overwrites the ring's users; those that a protected ring lacks come back switched on
 
         Going back to any second:
         ARCHIVE folder               keeps writing snapshots and all changes there, or to s3://bucket/prefix; also with -key-file and -rate
         ARCHIVE folder -keep 7d      … and deletes what only earlier times need
         ARCHIVE folder -skip 1,2     … without those databases; -no-users: without the users
         RESTORE folder -at time      restores the state of 2026-03-01T14:02:59Z, or the latest; also with -flush, -merge and -prefix
+        RESTORE folder -at time -first  … the first state with that time, if a clock was set back
         VERIFY folder                reads an archive completely, and says which times it has; -at time: only that state
 
         A second site; -server names the standby:
@@ -167,9 +168,10 @@ enum Command: Equatable {
         IMPORT url -source-password-file f  or TORC_SOURCE_PASSWORD; also -sentinel-password-file
         IMPORT url -source-tls-ca f  whom to trust for rediss://; also -source-tls-cert and -source-tls-key
         EXPORT dump.rdb              writes the ring to a file that Redis and Valkey load; -: to standard output; also with -rate
-        EXPORT dump.rdb -for valkey  … with the expiries of hash fields in Valkey's encoding
-        EXPORT redis://host -follow  copies the ring to that server, and keeps it up to date until Ctrl-C; -flush empties it first
-        EXPORT url -target-password-file f  has that server's password; -target-tls-ca f: whom to trust for rediss://
+        EXPORT dump.rdb -for valkey  … in Valkey's encodings, where they differ; -for redis7: for Redis up to 8.6
+        EXPORT redis://host -follow  copies the ring to that server, and keeps it up to date until Ctrl-C
+        EXPORT url -flush            first empties that server, once it has passed all checks; -merge keeps its other keys
+        EXPORT url -target-password-file f  has that server's password; also -sentinel-password-file and -target-tls-ca
 
         Others:
         bench [FLAGS]                measures servers under load, from the command line only; torc bench -help

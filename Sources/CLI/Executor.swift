@@ -8,6 +8,7 @@ import TorcSetup
 /// Carries out commands and prints what comes of them.
 struct Executor {
     var client: TorcClient
+    let passwordFile: String?
     /// That the user named.
     let servers: [NodeAddress]
     let timeout: Duration
@@ -71,11 +72,11 @@ struct Executor {
         case .verify(let command): return try command.run(printsJSON: printsJSON, printer)
         case .archive(let options): return try ArchiveCommand(options, of: place(), printer: printer).run()
         case .standby(let options):
-            return try StandbyCommand(options, at: place(), printer: printer) { () throws(CLIError) in
-                try options.source(like: client, timeout)
-            }.run()
+            let standby: RingPlace = try place()
+            let source: RingPlace = try options.source(like: client, passwordFile, timeout)
+            return try StandbyCommand(options, at: standby, from: source, printer: printer).run()
         case .promote(let options):
-            let source: RingPlace? = options.servers.isEmpty ? nil : try options.source(like: client, timeout)
+            let source: RingPlace? = options.servers.isEmpty ? nil : try options.source(like: client, passwordFile, timeout)
             return try PromoteCommand(at: place(), from: source, forces: options.forces).run(printsJSON: printsJSON, printer)
         case .export(let options) where options.target != nil:
             return try LiveExport.run(options, place(), only: database, printer: printer)
@@ -204,7 +205,9 @@ struct Executor {
         return try ImportCommand.run(options, place(), printer: printer, printsJSON: printsJSON)
     }
 
-    private func place() throws(CLIError) -> RingPlace { try RingPlace(client: client, servers: servers, timeout: timeout) }
+    private func place() throws(CLIError) -> RingPlace {
+        try RingPlace(client: client, passwordFile: passwordFile, servers: servers, timeout: timeout)
+    }
 
     /// Between the ring and a file.
     private func transfer(_ run: (RingPlace) throws(CLIError) -> TransferReport) throws(CLIError) -> ExitCode {

@@ -52,7 +52,8 @@ enum Program {
             return error.code == .invalidRequest ? .usage : .unavailable
         }
         let executor = Executor(
-            client: client, servers: settings.servers.compactMap { NodeAddress($0) }, timeout: settings.timeout,
+            client: client, passwordFile: ClientOptions.passwordFile(settings.access)?.path,
+            servers: settings.servers.compactMap { NodeAddress($0) }, timeout: settings.timeout,
             consistency: Consistency(name: settings.consistency.rawValue) ?? .quorum,
             database: settings.database.flatMap { Database($0) },
             printsJSON: settings.printsJSON, printer: printer)

@@ -1,4 +1,5 @@
 import Glibc
+import Synchronization
 import TorcBase
 
 /// Where answers go: results on stdout, what went wrong on stderr.
@@ -9,6 +10,11 @@ package struct Printer {
     package var inputLine = 0
     /// A terminal could take control characters in a value as commands: there they are shown, not sent.
     private let isTerminal = isatty(STDOUT_FILENO) == 1
+
+    private static let hasTimestamps: Atomic<Bool> = Atomic(false)
+
+    /// From now on, every line of this process begins with the time in UTC. That is for a command whose output is a log.
+    package static func beginTimestamps() { hasTimestamps.store(true, ordering: .relaxed) }
 
     package init(names: Bool) { self.names = names }
 
@@ -23,5 +29,8 @@ package struct Printer {
         write(VisibleText.lines(Array(((names ? "torc: " : "") + place + text).utf8)), to: STDERR_FILENO)
     }
 
-    private func write(_ line: [UInt8], to descriptor: Int32) { BlockingWrite.all(line + [0x0A], to: descriptor) }
+    private func write(_ line: [UInt8], to descriptor: Int32) {
+        let start: [UInt8] = Self.hasTimestamps.load(ordering: .relaxed) ? Array(UTCTime.text("%Y-%m-%dT%H:%M:%SZ ").utf8) : []
+        BlockingWrite.all(start + line + [0x0A], to: descriptor)
+    }
 }

@@ -24,6 +24,11 @@ package struct FeedChunk: Equatable, Sendable {
             )
         }
 
+        /// The time from which a restore may use it; nil if it is inconsistent, or lacks writes of more than a second before that.
+        package var restorableTime: Timestamp? {
+            isConsistent && isRecent(at: max(time, latestWrite)) ? max(time, latestWrite) : nil
+        }
+
         /// Whether it has every write that was acknowledged a second before `moment`, as a restore promises.
         package func isRecent(at moment: Timestamp) -> Bool { moment.milliseconds.less(time.milliseconds) <= 1_000 }
     }
@@ -70,9 +75,13 @@ extension FeedChunk: WireFormat {
         writer.write(point.latestWrite)
     }
 
-    package init(from reader: inout ByteReader) throws(DecodeError) {
+    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, hasBranches: true) }
+
+    /// - Parameter hasBranches: false for archive format 13.
+    package init(from reader: inout ByteReader, hasBranches: Bool) throws(DecodeError) {
         (isStart, records) = try (reader.readBool(), reader.readBytes(max: Limits.frameBytesMax))
-        (spans, progress) = try (reader.readArray(elementBytesMin: FeedSpan.wireBytesMin), reader.read())
+        spans = try reader.readArray(elementBytesMin: FeedSpan.wireBytesMin)
+        progress = try FeedProgress(from: &reader, hasBranches: hasBranches)
         let kind: UInt8 = try reader.readUInt8()
         guard kind <= 3 else { throw .invalid("point") }
         guard kind > 0 else { return }

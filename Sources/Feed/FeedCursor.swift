@@ -9,6 +9,7 @@ import TorcModel
 /// Invariants:
 /// - A log that follows a split or merge is read only after all logs before it have been read to their ends.
 /// - It holds at most one answer for each log.
+/// - All marks before a point, and those at which the logs wait there, belong to one history.
 package struct FeedCursor {
     private struct Reader {
         var log: FeedProgress.Log
@@ -21,13 +22,17 @@ package struct FeedCursor {
 
     private static let chunkBytes: Int = 1 << 20
 
+    /// True if the ring's history no longer includes what this cursor has read. It gives out nothing more then.
+    package private(set) var hasLostHistory: Bool = false
     private let filter: FeedFilter
+    private let defect: Defect?
     private var readers: [Reader]
     private var records: ByteWriter = ByteWriter()
     private var spans: [FeedSpan] = []
     private var latestWrite: Timestamp
 
-    package init(at progress: FeedProgress, filter: FeedFilter = FeedFilter()) {
+    package init(at progress: FeedProgress, filter: FeedFilter = FeedFilter(), defect: Defect? = nil) {
+        self.defect = defect
         (self.filter, readers, latestWrite) = (filter, progress.logs.map { Reader(log: $0) }, progress.latestWrite)
     }
 
@@ -57,8 +62,10 @@ package struct FeedCursor {
         // The new shards have the highest mark of the old ones.
         let marks: [UInt64] = ended.map(\.log.mark)
         let mark: UInt64 = marks.contains(0) ? 0 : marks.max() ?? 0
+        // Their lineage continues that of the first.
+        let branch: Lineage.Branch? = ended.min { $0.log.position.log.shard < $1.log.position.log.shard }?.log.branch
         readers.removeAll { junction.ends.contains($0.log.position) }
-        readers += junction.starts.map { Reader(log: FeedProgress.Log(at: $0, mark: mark)) }
+        readers += junction.starts.map { Reader(log: FeedProgress.Log(at: $0, mark: mark, branch: branch)) }
         spans += FeedSpan.spans(of: junction)
     }
 
@@ -66,26 +73,44 @@ package struct FeedCursor {
     package mutating func next() -> FeedChunk? {
         for index in readers.indices {
             while readers[index].nextMark == nil, let entry = readers[index].pending.first {
-                readers[index].nextMark = Self.mark(in: entry, above: readers[index].log.mark)
-                if readers[index].nextMark == nil { consumeEntry(of: index) }
+                let mark: CutMark? = Self.mark(in: entry)
+                if let mark, let branch = readers[index].log.branch, !mark.lineage.includes(branch) {
+                    hasLostHistory = true
+                    return nil
+                }
+                if mark?.number ?? 0 > readers[index].log.mark {
+                    readers[index].nextMark = mark
+                } else {
+                    consumeEntry(of: index, with: mark)
+                }
                 if records.count >= Self.chunkBytes { return finishChunk(at: nil) }
             }
         }
+        guard readers.allSatisfy({ $0.nextMark != nil || $0.junction != nil }) else { return nil }
+        followClockBack()
         guard let point = reachedPoint else { return nil }
         let chunk: FeedChunk = finishChunk(at: point)
         for index in readers.indices where readers[index].nextMark?.number == point.cut {
-            (readers[index].log.mark, readers[index].nextMark) = (point.cut, nil)
-            consumeEntry(of: index)
+            readers[index].log.mark = point.cut
+            consumeEntry(of: index, with: readers[index].nextMark.take())
         }
         return chunk
+    }
+
+    /// A mark follows all writes of its log. If even the latest is much older than one of them, the ring's clock has been set back.
+    private mutating func followClockBack() {
+        guard let present = readers.compactMap(\.pending.first?.timestamp).max(), defect != .keepFutureWrites,
+            ClockStep(from: latestWrite, to: present) == .back
+        else { return }
+        latestWrite = present
     }
 
     /// A log that has ended lies before every mark of the logs that it is about to merge with.
     private var reachedPoint: FeedChunk.Point? {
         let marks: [CutMark] = readers.compactMap(\.nextMark)
-        guard readers.allSatisfy({ $0.nextMark != nil || $0.junction != nil }), let cut = marks.map(\.number).min(),
-            let time = readers.compactMap(\.pending.first?.timestamp).min()
-        else { return nil }
+        guard let cut = marks.map(\.number).min(), let time = readers.compactMap(\.pending.first?.timestamp).min() else {
+            return nil
+        }
         let isConsistent: Bool =
             readers.allSatisfy { $0.log.mark > 0 } && !marks.contains { $0.forbidsSnapshot || $0.isAmidFlush }
         return FeedChunk.Point(
@@ -103,18 +128,18 @@ package struct FeedCursor {
 
     // MARK: Entries
 
-    private static func mark(in entry: LogEntry, above number: UInt64) -> CutMark? {
+    private static func mark(in entry: LogEntry) -> CutMark? {
         var found: CutMark?
         entry.forEachPlacedChange { change, slot in
-            guard Space(of: change.key, in: slot) == .cutMark, let mark = change.value.flatMap({ CutMark($0) }) else { return }
-            if mark.number > number { found = mark }
+            if Space(of: change.key, in: slot) == .cutMark { found = change.value.flatMap { CutMark($0) } ?? found }
         }
         return found
     }
 
     /// A flush comes first, since the keys that its own entry sets survive it.
-    private mutating func consumeEntry(of index: Int) {
+    private mutating func consumeEntry(of index: Int, with mark: CutMark?) {
         guard let entry = readers[index].pending.popFirst() else { return }
+        if let mark { readers[index].log.branch = mark.lineage.branches.last }
         let (version, sizeBefore): (Version, Int) = (entry.version, records.count)
         readers[index].log.position.version = version
         entry.forEachPlacedChange { change, slot in

@@ -7,8 +7,12 @@ package struct FeedProgress: Equatable, Sendable {
         package var position: FeedPosition
         /// The number of the log's last `CutMark` up to there, or 0 if the follower has seen none.
         package var mark: UInt64
+        /// Names the history that the position belongs to. Nil until the follower has seen a mark.
+        package var branch: Lineage.Branch?
 
-        package init(at position: FeedPosition, mark: UInt64 = 0) { (self.position, self.mark) = (position, mark) }
+        package init(at position: FeedPosition, mark: UInt64 = 0, branch: Lineage.Branch? = nil) {
+            (self.position, self.mark, self.branch) = (position, mark, branch)
+        }
     }
 
     /// Together they have every slot once.
@@ -39,14 +43,29 @@ extension FeedProgress: WireFormat {
         for log in logs {
             writer.write(log.position)
             writer.write(log.mark)
+            writer.write(log.branch)
         }
         writer.write(latestWrite)
     }
 
-    package init(from reader: inout ByteReader) throws(DecodeError) {
+    package init(from reader: inout ByteReader) throws(DecodeError) { try self.init(from: &reader, hasBranches: true) }
+
+    /// A standby's `StandbyState.progress`, which has no branches if 0.3.0 has stored it.
+    package init?(stored bytes: [UInt8]) {
+        for hasBranches in [true, false] {
+            var reader: ByteReader = ByteReader(bytes)
+            guard let progress = try? FeedProgress(from: &reader, hasBranches: hasBranches), reader.isAtEnd else { continue }
+            self = progress
+            return
+        }
+        return nil
+    }
+
+    /// - Parameter hasBranches: false for archive format 13.
+    package init(from reader: inout ByteReader, hasBranches: Bool) throws(DecodeError) {
         self.init([])
         for _ in 0..<(try reader.readCount(elementBytesMin: FeedPosition.wireBytes + 8)) {
-            logs.append(try Log(at: reader.read(), mark: reader.readUInt64()))
+            logs.append(try Log(at: reader.read(), mark: reader.readUInt64(), branch: hasBranches ? reader.readOptional() : nil))
         }
         latestWrite = try reader.read()
     }

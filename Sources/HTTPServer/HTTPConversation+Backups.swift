@@ -52,10 +52,36 @@ extension HTTPConversation {
         }
     }
 
+    /// `GET /cluster/lineages`: reads each shard's cut mark at its leader.
+    func readLineages() {
+        let shards: [ShardID] = Slot.all.compactMap { clients.ring?.configuration(of: $0)?.shard }
+        guard shards.count == Slot.count else { return fail(HTTPFault(.unavailable("this node does not know all shards"))) }
+        let distinct: [ShardID] = Set(shards).sorted()
+        var (lineages, failure): ([Lineage], HTTPFault?) = (Array(repeating: Lineage(), count: distinct.count), nil)
+        RequestWindow.run(size: Self.slotsInFlightMax) { [unowned self] index, done in
+            guard failure == nil, index < distinct.count, case let slot = distinct[index].firstSlot else { return false }
+            ask(.query(.entries([CutMark.name(in: slot)])), slot) { outcome in
+                if case .answer(.entries(let entries)) = outcome {
+                    lineages[index] = entries.first?.flatMap { CutMark($0.value) }?.lineage ?? Lineage()
+                } else {
+                    failure = failure ?? HTTPFault(outcome)
+                }
+                done()
+            }
+            return true
+        } finish: { [unowned self] in
+            if let failure { return fail(failure) }
+            let indices: [UInt16] = shards.map { shard in UInt16(distinct.indices.partition { distinct[$0] < shard }) }
+            var writer: ByteWriter = ByteWriter()
+            writer.write(SlotLineages(lineages, indices: indices))
+            finish(HTTPResponse(.ok, .bytes, writer.bytes))
+        }
+    }
+
     /// `POST /cluster/backups`: stores the time of a backup that has succeeded, for STATUS and the metrics.
-    func write(_ note: RingNote, _ time: Timestamp) {
+    func write(_ note: RingNote, _ time: Timestamp, gaps: Int) {
         guard let ring = clients.ring else { return fail(HTTPFault(.unavailable("this node is in no ring yet"))) }
-        let write: Write = Write(.set(Array("\(time.milliseconds)".utf8)), for: .forever)
+        let write: Write = Write(.set(Array("\(time.milliseconds)\(gaps > 0 ? " \(gaps)" : "")".utf8)), for: .forever)
         ring.ask(.write(write), of: note.name, in: RingNote.slot) { [weak self] outcome in
             if case .written = outcome { self?.finish(HTTPResponse(.noContent)) } else { self?.fail(HTTPFault(outcome)) }
         }

@@ -26,9 +26,18 @@ extension HTTPConversation {
             case .reserve(let count): beginJob(exchange) { reserveIDs(request, count: count) }
             case .write(let parts): beginJob(exchange) { restore(parts, of: request) }
             }
-        case .note(let note, let time): beginJob(exchange) { write(note, time) }
+        case .note(let note, let time, let gaps): beginJob(exchange) { write(note, time, gaps: gaps) }
+        case .lineages: beginJob(exchange) { readLineages() }
         case .feed(let request): say(readFeed(request), exchange)
-        case .standby(let request): beginJob(exchange) { StandbyJob(for: self).run(request) }
+        case .standby(let request):
+            beginJob(exchange) {
+                StandbyJob(in: clients.ring) { [weak self] result in
+                    switch result {
+                    case .success(let body): self?.finish(body.map { HTTPResponse(.ok, .bytes, $0) } ?? HTTPResponse(.noContent))
+                    case .failure(let fault): self?.fail(fault)
+                    }
+                }.run(request)
+            }
         case .status: askDesk(exchange, .status) { $0.requestStatus(token: $1) }
         case .admin(let operation):
             askDesk(exchange, operation.answersWithJSON ? .status : .result) { $0.perform(operation, token: $1) }

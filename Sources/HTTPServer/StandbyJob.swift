@@ -19,15 +19,18 @@ final class StandbyJob {
     private static let slotFactor: Int = 4
     private static let writesInFlightMax: Int = 32
 
-    private weak var conversation: HTTPConversation?
     /// A request is finished even if the follower dies meanwhile, so that readers are released.
     private let ring: (any RingView)?
+    private let finish: (Result<[UInt8]?, HTTPFault>) -> Void
 
-    init(for conversation: HTTPConversation) { (self.conversation, ring) = (conversation, conversation.clients.ring) }
+    /// - Parameter finish: gets the body of a read, and nil for a write.
+    init(in ring: (any RingView)?, finish: @escaping (Result<[UInt8]?, HTTPFault>) -> Void) {
+        (self.ring, self.finish) = (ring, finish)
+    }
 
     func run(_ request: HTTPStandbyRequest) {
         switch request {
-        case .read(let note): read(note) { [self] in conversation?.finish(HTTPResponse(.ok, .bytes, $0?.value ?? [])) }
+        case .read(let note): read(note) { [self] in finish(.success($0?.value ?? [])) }
         case .store(let state, let batch): read(.standby) { [self] in store(state, batch, over: $0) }
         case .apply(let write):
             guard let (writes, releases) = rounds(of: write) else {
@@ -140,7 +143,7 @@ final class StandbyJob {
         } finish: { [self] in
             switch failure {
             case nil: next()
-            case .refused(.damaged): conversation?.fail(HTTPFault(.gone, "a patch does not fit the standby's record; copy again"))
+            case .refused(.damaged): finish(.failure(HTTPFault(.gone, "a patch does not fit the standby's record; copy again")))
             case .refused(.interrupted): fail(.unavailable("a shard has a new leader, or the ring is no standby"))
             case let outcome?: fail(outcome)
             }
@@ -152,10 +155,10 @@ final class StandbyJob {
         ring.ask(operation, of: name, in: slot, handle)
     }
 
-    private func succeed() { conversation?.finish(HTTPResponse(.noContent)) }
-    private func fail(_ outcome: Outcome) { conversation?.fail(HTTPFault(outcome)) }
+    private func succeed() { finish(.success(nil)) }
+    private func fail(_ outcome: Outcome) { finish(.failure(HTTPFault(outcome))) }
 
     private func failAsOvertaken() {
-        conversation?.fail(HTTPFault(.conflict, "another torc STANDBY or PROMOTE has taken the standby over"))
+        finish(.failure(HTTPFault(.conflict, "another torc STANDBY or PROMOTE has taken the standby over")))
     }
 }

@@ -28,6 +28,7 @@ package final class RDBSpool: @unchecked Sendable {
     }
 
     package var hasFieldExpiries: Bool { writer.hasFieldExpiries }
+    package var hasCompactStreams: Bool { writer.hasCompactStreams }
     package var recordBytes: Int { records.count + unspooledBytes }
 
     /// Drops what was added before.
@@ -40,7 +41,7 @@ package final class RDBSpool: @unchecked Sendable {
 
     package func add(_ key: DumpedKey, in database: Int) throws(CLIError) {
         do throws(RDBError) { try writer.add(key: key.name, in: database, expiry: key.expiry, payload: key.payload) } catch {
-            throw .refused("\(KeyName(database, key.name)) cannot be exported: \(OperationFault.damaged.message)")
+            throw .corrupt(KeyName(database, key.name))
         }
         (keyCount, lastDatabase) = (keyCount + 1, max(lastDatabase, database))
         unspooledBytes += key.name.count + key.payload.count
@@ -49,11 +50,8 @@ package final class RDBSpool: @unchecked Sendable {
 
     /// Adds the keys of a page at a cut, except those that have expired by `time`. Large values follow with the slot's last page.
     package func add(_ page: SlotPiece, at time: Timestamp, where isWanted: (Database) -> Bool = { _ in true }) throws(CLIError) {
-        func addKey(_ key: DumpedKey, of database: Database) throws(CLIError) { try add(key, in: Int(database.number)) }
-        try image.stream(page, at: time, where: isWanted, addKey)
-        guard page.isLast else { return }
-        try image.forEachKey(at: time, where: isWanted, addKey)
-        image.clear()
+        try image.add(page, at: time, where: isWanted) { key, database throws(CLIError) in try add(key, in: Int(database.number))
+        }
     }
 
     private func spoolRecords() throws(CLIError) {

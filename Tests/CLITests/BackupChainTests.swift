@@ -10,6 +10,8 @@ final class BackupChainTests: XCTestCase {
     private var random = SeededGenerator(seed: testRandom.next())
     private var folder = ""
     private var time: UInt64 = 0
+    private var lineage = Lineage()
+    private var lineages: SlotLineages { SlotLineages([lineage], indices: Array(repeating: 0, count: Slot.count)) }
 
     override func setUpWithError() throws {
         folder = NSTemporaryDirectory() + "/torc-chain-\(UInt64.random(in: 0 ... .max))"
@@ -40,8 +42,11 @@ final class BackupChainTests: XCTestCase {
         var bytes: [UInt8] = []
         var writer = try BackupWriter(head, format: format) { bytes += $0 }
         var late: [SlotPiece] = []
+        let stored = try older.map { try BackupStore().check(BackupStore().open($0)).check.versions }
+        let known = format == BackupFormat.number ? link?.versions(in: lineages) : stored
+        lineage.add(mark: time, in: 1, id: time)
         for index in histories.indices {
-            let pieces = histories[index].pieces(known: link?.versions[index], using: &random)
+            let pieces = histories[index].pieces(known: known?[index], using: &random)
             try writer.add(pieces[0])
             if isMixed { late += pieces.dropFirst() } else { for piece in pieces.dropFirst() { try writer.add(piece) } }
             if index % 256 == 255 {
@@ -49,7 +54,7 @@ final class BackupChainTests: XCTestCase {
                 late = []
             }
         }
-        try writer.finish()
+        try writer.finish(in: format == BackupFormat.number ? Array(repeating: lineage.branches.last, count: Slot.count) : [])
         try Data(bytes).write(to: URL(fileURLWithPath: path))
         return path
     }
@@ -87,11 +92,23 @@ final class BackupChainTests: XCTestCase {
     func test_filesOfEarlierFormats_areRead() throws {
         var histories = histories()
         var files: [String] = []
-        for format: UInt32 in [1, 2, 4, 7] {
+        for format: UInt32 in [1, 2, 4, 7, 8] {
             histories[3].write(using: &random)
             files.append(try write("format\(format)", &histories, since: files.last, format: format))
         }
         try check(files, are: histories)
+    }
+
+    func test_backupOfAnotherHistoryOrAnEarlierFormat_sharesNoVersionWithTheRing() throws {
+        var histories = histories()
+        let (early, common) = (try write("early", &histories, format: 8), lineage)
+        let undone = try OlderBackup(write("undone", &histories), ring: "a ring")
+        XCTAssertEqual(undone.versions(in: lineages).count { $0.rawValue == .max }, 0)
+        lineage = common
+        lineage.add(mark: 100, in: 2, id: 100)
+        for older in [undone, try OlderBackup(early, ring: "a ring")] {
+            XCTAssertEqual(Set(older.versions(in: lineages)), [Version(rawValue: .max)])
+        }
     }
 
     func test_whatIsNoChain_isToldWithWhatToDo() throws {
@@ -135,14 +152,15 @@ final class BackupChainTests: XCTestCase {
                 try writer.add(slot == piece.slot ? piece : SlotPiece(slot: slot, kind: kind, isLast: true, version: .zero))
             }
             try writer.finish()
-            XCTAssertEqual(bytes[8], 8)
+            XCTAssertEqual(bytes[8], 14)
             let path = "\(folder)/made"
             try Data(bytes).write(to: URL(fileURLWithPath: path))
             return path
         }
         let slot = histories[0].slot
         let lost = SlotPiece(
-            slot: slot, kind: .firstNewer, isLast: true, version: older.versions[0], kept: KeptEntries([1], through: [7]))
+            slot: slot, kind: .firstNewer, isLast: true, version: older.versions(in: lineages)[0],
+            kept: KeptEntries([1], through: [7]))
         XCTAssertThrowsError(try BackupChain([whole, try file(older.link, lost)])) {
             XCTAssertTrue(($0 as? CLIError)?.message.contains("1 entries are missing") ?? false, "\($0)")
         }

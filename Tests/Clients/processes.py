@@ -163,7 +163,7 @@ def install(*jobs):
 
 
 def newer_oracle(name):
-    """The program of today's 'redis' or 'valkey', or of 'redis-7.2', which scripts/setup installs. Skips the test if it is missing."""
+    """The program of today's 'redis' or 'valkey', or of a release such as 'redis-7.2', which scripts/setup installs. Skips the test if it is missing."""
     program = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', '.build', name, 'bin', f'{name.split("-")[0]}-server')
     if not os.path.exists(program): install(name)
     if not os.path.exists(program): raise unittest.SkipTest(f'no {name} from conda-forge: install micromamba')

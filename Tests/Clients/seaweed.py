@@ -23,7 +23,8 @@ class Seaweed(Server):
         ports = dict(zip(("s3", "master", "volume", "filer"), free_ports(4), strict=True))
         super().__init__(ports["s3"])
         home = folder("torc-seaweed.")
-        user = {"name": "test", "credentials": [{"accessKey": ACCESS_KEY, "secretKey": SECRET_KEY}], "actions": ["Admin"]}
+        keys = [{"accessKey": key, "secretKey": SECRET_KEY} for key in (ACCESS_KEY, ACCESS_KEY + "2")]
+        user = {"name": "test", "credentials": keys, "actions": ["Admin"]}
         pathlib.Path(home, "users.json").write_text(json.dumps({"identities": [user]}))
         flags = [f"-{name}.port={port}" for name, port in ports.items()]
         flags += ["-s3", "-s3.config=users.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock", "-filer.localSocket=filer.sock"]
@@ -45,7 +46,7 @@ class FaultyProxy(http.server.ThreadingHTTPServer):
         super().__init__((HOST, 0), Forwarder)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True)
-        self.last_headers = {}
+        self.last_headers, self.last_body = {}, b""
         self.store, self.fault, self.port = store, fault, self.server_address[1]
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -62,7 +63,7 @@ class Forwarder(http.server.BaseHTTPRequestHandler):
 
     def forward(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        self.server.last_headers = self.headers
+        self.server.last_headers, self.server.last_body = self.headers, body
         fault = self.server.fault(self.command, self.path)
         if fault in ("busy", "refuse"):
             status, code = (503, "SlowDown") if fault == "busy" else (403, "AccessDenied")

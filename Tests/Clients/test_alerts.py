@@ -131,6 +131,12 @@ class AlertTests(unittest.TestCase):
         self.check(series(aged('90000', '9'), aged('90000', '9')), firing(''))
         self.check(series(aged('9', '9'), aged('100000', '90')), firing('', BackupOld=1, ArchiveBehind=1, StandbyBehind=1))
 
+    def test_a_new_gap_of_the_archive_is_reported_and_an_old_one_is_not(self):
+        def with_gaps(count): return {name: metrics | {'torc_archive_gaps': count} for name, metrics in self.three.items()}
+
+        self.check(series(with_gaps('1'), with_gaps('1')), firing(''))
+        self.check(series(with_gaps('1'), with_gaps('2')), firing('', ArchiveGap=1))
+
     def test_a_drained_node_is_not_reported_as_unready(self):
         unready = self.three['n1'] | {'torc_ready': '0'}
         for metrics, counts in (unready, {'NodeNotReady': 1}), (unready | {'torc_drained': '1'}, {}):

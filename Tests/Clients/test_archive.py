@@ -46,8 +46,8 @@ class Base(unittest.TestCase):
         until(lambda: self.reach() > start, 30 + seconds, lambda: f"the archive goes on: {self.follower.text}")
         return self.reach()
 
-    def windows(self, *flags):
-        return json.loads(torc(self.ring, "-json", "verify", self.archive, *flags))["windows"]
+    def windows(self, *flags, code=0):
+        return json.loads(torc(self.ring, "-json", "verify", self.archive, *flags, code=code).splitlines()[0])["windows"]
 
 
 class Restores(Base):
@@ -244,6 +244,8 @@ class Restores(Base):
             self.assertRegex(page.read().decode(), r"(?s)\ntorc_backup_age_seconds \d.*\ntorc_archive_age_seconds \d")
 
     def test_a_gap_is_refused_and_damage_is_named_before_anything_is_written(self):
+        self.ring.close()
+        self.ring = self.make_ring(3, "-backlog", "4MB")
         client = self.enterContext(connect(self.ring.nodes[0]))
         cache = self.enterContext(connect(self.ring.nodes[0], db=1))
         cache.set("early", 1)
@@ -271,7 +273,7 @@ class Restores(Base):
         self.pass_time()
         self.follower.stop()
 
-        windows = self.windows()
+        windows = self.windows(code=1)
         self.assertEqual(len(windows), 2)
         self.assertIn(f"{windows[0]['through']}, {windows[1]['from']}", torc(self.ring, "restore", self.archive, "-at", stamp(missed + 1), code=2))
         torc(self.ring, "restore", self.archive, "-at", stamp(first), "-flush")

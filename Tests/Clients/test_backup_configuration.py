@@ -67,6 +67,15 @@ class UsersAndSettings(unittest.TestCase):
             for command in ('GET', 'key'), ('AUTH', 'guest', 'any'), ('AUTH', 'shop', invalid):
                 self.assertEqual(self.target.ask(*command)[0], '-', command)
 
+    def test_a_user_that_a_protected_ring_has_deleted_comes_back_off(self):
+        self.add_users(self.source, 'former on >leaked ~* +@all', 'default >secret')
+        self.torc(self.source, 'backup', self.file, password='secret')
+        self.torc(self.source, given='ACL DELUSER former', password='secret')
+        self.assertRegex(self.torc(self.source, 'restore', self.file, '-merge', password='secret').stderr, 'restored as off.*: former')
+        self.assertEqual(self.source.ask('AUTH', 'former', 'leaked')[0], '-')
+        self.torc(self.source, given='ACL SETUSER former on', password='secret')
+        self.assertEqual(self.source.ask('AUTH', 'former', 'leaked'), ('+', b'OK'))
+
     def test_replacing_users_leaves_an_administrator(self):
         self.add_users(self.source, 'root on nopass ~* &* +@all', 'default off')
         self.torc(self.source, 'backup', self.file, user='root', password='any')
@@ -80,7 +89,7 @@ class UsersAndSettings(unittest.TestCase):
         before, bare, flags = self.configuration(self.target), self.file + '.bare', ['-no-users', '-no-settings']
         self.torc(self.source, 'backup', self.file)
         self.torc(self.source, 'backup', bare, '-since', self.file, *flags)
-        self.assertEqual([Path(file).read_bytes()[8] for file in (self.file, bare)], [8, 8])
+        self.assertEqual([Path(file).read_bytes()[8] for file in (self.file, bare)], [14, 14])
         restore = ['restore', self.file]
         for arguments in [*restore, '-prefix', 'k'], ['-database', '0', *restore], [*restore, *flags], [*restore, bare]:
             self.torc(self.target, *arguments)

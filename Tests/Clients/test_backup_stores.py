@@ -118,6 +118,14 @@ class Files(Base):
         self.zero.set("session", 1)
         self.assertIn("is kept", self.torc("backup", ".", "-keep", 1, "-key-file", "key"))
 
+    def test_retention_neither_deletes_nor_counts_the_backups_of_another_ring(self):
+        other = Ring(settings.binaries, 1)
+        self.addCleanup(other.close)
+        for day in 1, 2, 3, 4:
+            self.torc(*(["-server", f"{HOST}:{other.nodes[0].port}"] if day % 2 == 0 else []), "backup", f"torc-2020010{day}T000000Z.backup")
+        self.torc("backup", ".", "-keep", 2)
+        self.assertEqual([path.name[12] for path in sorted(self.folder.glob("torc-2020*"))], ["2", "3", "4"])
+
     def test_a_restore_that_would_bring_nothing_or_too_much_deletes_nothing(self):
         self.fill(10, 100_000)
         self.zero.rpush("list", *(b"x" * 1_000 for _ in range(1_500)))
@@ -193,7 +201,7 @@ class Files(Base):
         self.assertEqual(self.zero.dbsize(), 1)
 
 
-class InS3(Base):
+class S3Case(Base):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -211,6 +219,8 @@ class InS3(Base):
         self.variables["AWS_ENDPOINT_URL"] = f"{'https' if tls else 'http'}://{HOST}:{proxy.port}"
         return proxy
 
+
+class InS3(S3Case):
     def test_a_large_backup_comes_back_although_each_request_fails_at_first(self):
         values, tries = self.fill(180, 100_000), collections.Counter()
 

@@ -49,12 +49,19 @@ class Importing(ConfigurationCase):
                 self.assertEqual([do(shop, line)[:3] for line in ('DEL shop:a', 'GET prices', 'DEL prices', 'KEYS *')], [b':0\r', b'$-1', b'-NO', b'-NO'])
                 report = json.loads(self.torc('-json', 'import', url(source), '-dry-run').splitlines()[0])
                 self.assertEqual((report['users_left'], report['settings_left']), ([], []))
-        source.ask('ACL', 'SETUSER', 'shop', '>new')
+        source.ask('ACL', 'SETUSER', 'shop', 'resetpass', '>new')
         self.assertIn('-replace-users overwrites them): shop', self.torc('import', url(source), '-users'))
         do(self.admin, 'ACL SETUSER shop db=5')
-        self.torc('import', url(source), '-users', '-replace-users')
+        self.assertRegex(self.torc('import', url(source), '-users', '-replace-users'), 'passwords have changed')
         self.assertEqual(do(self.link(self.node, 'shop new'), 'GET prices'), b'$-1\r\n')
         self.assertNotIn(b'db=', do(self.admin, 'ACL LIST'))
+
+    def test_values_of_later_releases_are_reported_and_the_nearest_are_taken(self):
+        self.write('dump.rdb', rdb())
+        file = self.write('redis.conf', f'dir {self.folder}\nmaxmemory-policy allkeys-lrm\nnotify-keyspace-events ExSTIV\n'.encode())
+        text = self.torc('import', file, '-settings')
+        for words in 'no maxmemory-policy=allkeys-lrm', 'no notify-keyspace-events=ExSTIV': self.assertIn(words, text)
+        self.assertEqual(self.ring_settings(), SETTINGS | {'maxmemory': '0'})
 
     def test_following_imports_the_latest_ones_before_it_says_done(self):
         source, log = self.source(*FLAGS), self.write('log', b'')

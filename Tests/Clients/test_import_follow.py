@@ -97,6 +97,20 @@ class Expiry(Case):
         self.assert_done(follower, source)
 
 
+class Merging(Case):
+    def test_the_rings_own_keys_outlast_deletions_and_a_flush_at_the_source(self):
+        source = self.source()
+        run(source, 'SET both theirs', 'RPUSH imported a')
+        run(self.node, 'SET own 1', 'SET both ours', 'RPUSH later ours')
+        follower = self.follow(url(source), '-merge')
+        run(source, 'RPUSH later theirs', 'RPUSH imported b')
+        until(lambda: run(self.node, 'LRANGE later 0 -1', 'LLEN imported') == [[b'theirs'], 2], 60, 'the writes arrive')
+        self.assertEqual(run(self.node, 'MGET own both'), [[b'1', b'theirs']])
+        run(source, 'FLUSHALL', 'SET after 1')
+        self.assertEqual(follower.finish(), 0)
+        self.assertEqual(sorted(run(self.node, 'KEYS *')[0]), [b'after', b'own'])
+
+
 class Ending(Case):
     def test_a_write_after_a_sentinel_failover_arrives_without_another_snapshot(self):
         master = self.source()

@@ -299,7 +299,7 @@ class Choke:
 
 
 class Loss(Base):
-    def test_a_batch_that_the_lost_site_has_left_unfinished_is_finished_by_a_restart_or_a_promotion(self):
+    def test_a_batch_that_the_lost_site_has_left_unfinished_is_finished_by_the_standby_itself_or_a_promotion(self):
         source, standby = self.make_ring(1), self.make_ring(3)
         choke = Choke(standby.nodes[0])
         self.addCleanup(choke.listener.close)
@@ -319,9 +319,10 @@ class Loss(Base):
             return sent
 
         lose_site(b"a" * 60_000)
-        self.assertIn("finished its last batch", torc(standby, "standby", servers(source), code=3))
+        self.assertIn("reads are refused", torc(standby, "status", code=None))
+        until(lambda: standby.nodes[1].ask("EXISTS", keys[0]) == (":", b"1"), 60, "the standby finishes the batch")
         self.assertTrue(set(reader.mget(keys)) == {b"a" * 60_000})
-        self.assertNotIn("finished its last batch", torc(standby, "standby", servers(source), code=3))
+        self.assertIn("All keys are served", torc(standby, "status"))
 
         source.nodes[0].start().await_ready()
         sent, lost = lose_site(b"b" * 60_000), time.time()
@@ -416,6 +417,18 @@ class Configuration(Base):
                 return client.execute_command("AUTH", user, password)
         except redis.AuthenticationError:
             return False
+
+    def test_a_protected_rings_data_never_reaches_a_standby_that_anybody_may_read(self):
+        source, standby = self.make_ring(1), self.make_ring(1)
+        source.nodes[0].ask("SET", "secret", 1)
+        source.nodes[0].ask("ACL", "SETUSER", "root", "on", ">root-password", "~*", "&*", "+@all")
+        source.nodes[0].ask("ACL", "SETUSER", "default", "off")
+        words = "standby", servers(source), *self.login("root", "-source-")
+        self.assertIn("anybody may read the standby", torc(standby, *words, code=2))
+        self.assertEqual(standby.nodes[0].ask("DBSIZE"), (":", b"0"))
+        standby.nodes[0].ask("CONFIG", "SET", "requirepass", "default-password")
+        self.start(standby, *self.login("default"), *words)
+        self.assertIn(b"NOAUTH", standby.nodes[0].ask("GET", "secret")[1])
 
     def test_users_and_settings_follow_and_nobody_is_locked_out(self):
         source, standby = self.make_ring(1), self.make_ring(3)

@@ -34,25 +34,59 @@ final class ArchiveCatalogTests: XCTestCase {
 
     func test_plan_readsFromTheSnapshotThroughTheNextSegment() {
         let catalog = ArchiveCatalog(names: names)
-        XCTAssertEqual(catalog.plan(for: time(39))?.snapshot, 1)
-        XCTAssertEqual(catalog.plan(for: time(39))?.segments.map(\.numbers.lowerBound), [1, 2, 3, 4])
-        XCTAssertEqual(catalog.plan(for: time(58))?.segments.map(\.numbers.lowerBound), [3, 4, 5])
-        for outside in [19, 59, 69, 89] { XCTAssertNil(catalog.plan(for: time(outside))) }
+        XCTAssertEqual(catalog.plans(for: time(39)).map(\.snapshot), [1])
+        XCTAssertEqual(catalog.plans(for: time(39)).first?.segments.map(\.numbers.lowerBound), [1, 2, 3, 4])
+        XCTAssertEqual(catalog.plans(for: time(58)).first?.segments.map(\.numbers.lowerBound), [3, 4, 5])
+        for outside in [19, 59, 69, 89] { XCTAssertEqual(catalog.plans(for: time(outside)), []) }
     }
 
-    func test_retention_keepsEveryTimeFromItsLimitOn_andTheLatestStateInAnyCase() {
-        for limit in 0...100 {
+    func test_gaps_areCounted_alsoOneAtTheEnd() {
+        let (whole, broken) = (ArchiveCatalog(names: names), ArchiveCatalog(names: names.filter { $0 != name(7, from: 6) }))
+        XCTAssertEqual([whole.gapCount, broken.gapCount], [1, 1])
+        XCTAssertEqual([whole.restoresPresent, broken.restoresPresent], [true, false])
+    }
+
+    func test_retention_keepsEveryTimeOfItsSpan_andTheLatestStateInAnyCase() {
+        for span in 0...100 {
             var catalog = ArchiveCatalog(names: names)
-            catalog.retain(from: time(limit))
+            catalog.retain(.milliseconds(span))
             let (before, after) = (
                 ArchiveCatalog(names: names), ArchiveCatalog(names: Array(Set(names).subtracting(deleted(from: &catalog))))
             )
-            for wanted in min(limit, 88)...88 {
-                XCTAssertEqual(
-                    after.plan(for: time(wanted))?.segments, before.plan(for: time(wanted))?.segments, "\(limit) \(wanted)")
+            for wanted in max(88 - span, 0)...88 {
+                XCTAssertEqual(after.plans(for: time(wanted)), before.plans(for: time(wanted)), "\(span) \(wanted)")
             }
-            XCTAssertEqual(after.snapshots, limit < 40 ? [1, 3, 6] : limit < 70 ? [3, 6] : [6])
+            XCTAssertEqual(after.snapshots, span > 48 ? [1, 3, 6] : span > 18 ? [3, 6] : [6], "\(span)")
         }
+    }
+
+    /// Each segment spans a second, and the odd ones begin with a snapshot.
+    private func catalog(seconds: [Int]) -> ArchiveCatalog {
+        let segments = seconds.enumerated().map { index, second in
+            SegmentName(
+                numbers: index + 1...index + 1, snapshot: index - index % 2 + 1,
+                times: time(second * 1_000)...time(second * 1_000 + 999))
+        }
+        return ArchiveCatalog(names: segments.map(\.description) + segments.compactMap(\.snapshot).map(SegmentName.ofSnapshot))
+    }
+
+    func test_clockThatWasAhead_hasAWindowOfItsOwn_andHidesNoLaterTime() {
+        let catalog = catalog(seconds: [10, 11, 3_612, 3_613, 14, 15])
+        XCTAssertEqual(catalog.windows.map { $0.times.lowerBound.milliseconds / 1_000 }, [10, 3_612, 14])
+        XCTAssertEqual(catalog.plans(for: time(15_500)).map { $0.candidates.map(\.numbers.lowerBound) }, [[6]])
+        XCTAssertEqual(catalog.plans(for: time(12_500)), [])
+        XCTAssertEqual(catalog.gapCount, 0)
+    }
+
+    func test_clockThatWasSetBack_givesAPlanForEachPassOfATime() {
+        let plans = catalog(seconds: [10, 11, 12, 13, 10, 11]).plans(for: time(11_500))
+        XCTAssertEqual(plans.map { $0.candidates[0].numbers.lowerBound }, [2, 6])
+    }
+
+    func test_clockThatJumpsAhead_makesNoFileObsolete() {
+        var catalog = catalog(seconds: [10, 11, 12, 13, 1_000_000, 1_000_001])
+        catalog.retain(.seconds(60))
+        XCTAssertEqual(deleted(from: &catalog), [])
     }
 
     func test_joinedSegment_replacesItsParts_alsoAfterACrash() {

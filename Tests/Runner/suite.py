@@ -29,7 +29,7 @@ TIERS = {
 }
 LANES = {
     Lane.BUSY: named('Integration.', 'FullDiskTests OwnerTests RingChangeTests TortureTests') | {'SimulatorTests.FreshSeedTests'}
-    | named('clients.test_', 'applications archive helm kubernetes queues routing sentinel_clients serial_order shards standby'),
+    | named('clients.test_', 'applications archive export helm histories kubernetes queues routing sentinel_clients serial_order shards standby'),
 }
 VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Control|Coordination|Membership|Replication|History|Protocol)Tests\.')
 # These start first, so that no worker is left alone with one of them at the end.

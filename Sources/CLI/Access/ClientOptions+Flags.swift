@@ -8,18 +8,22 @@ import TorcFlags
 extension ClientOptions {
     init(_ flags: AccessFlags) throws(TorcError) {
         self.init(user: flags.user ?? Self.variable("USER"), tls: try Self.tls(flags))
-        if let file = flags.passwordFile {
-            password = try PasswordSource.file(file, namedBy: "-password-file")
+        if let (path, source) = Self.passwordFile(flags) {
+            password = try PasswordSource.file(path, namedBy: source)
         } else if let text = Self.variable("PASSWORD") {
             password = text
-        } else if let file = Self.variable("CLIENT_PASSWORD_FILE") {
-            password = try PasswordSource.file(file, namedBy: "TORC_CLIENT_PASSWORD_FILE")
-        } else if user == nil, let file = Self.variable("PASSWORD_FILE") {
-            // That of the node in whose container this runs.
-            password = try PasswordSource.file(file, namedBy: "TORC_PASSWORD_FILE")
         } else if let user {
             password = try PasswordSource.terminal(for: user)
         }
+    }
+
+    /// The file that the password comes from, and what has named it.
+    static func passwordFile(_ flags: AccessFlags) -> (path: String, source: String)? {
+        if let path = flags.passwordFile { return (path, "-password-file") }
+        guard variable("PASSWORD") == nil else { return nil }
+        if let path = variable("CLIENT_PASSWORD_FILE") { return (path, "TORC_CLIENT_PASSWORD_FILE") }
+        // That of the node in whose container this runs.
+        return flags.user ?? variable("USER") == nil ? variable("PASSWORD_FILE").map { ($0, "TORC_PASSWORD_FILE") } : nil
     }
 
     private static func tls(_ flags: AccessFlags) throws(TorcError) -> TorcTLS? {

@@ -35,18 +35,50 @@ final class Archive {
     }
 
     /// Reads and checks all files that the state of that time needs.
-    func state(at wanted: RestoreTime) throws(CLIError) -> any SavedState {
-        guard !catalog.isEmpty else { throw .refused("\(folder) is no archive: it has no file that torc ARCHIVE has written") }
-        let time: Timestamp? = if case .at(let time) = wanted { time } else { catalog.windows.last?.times.upperBound }
-        guard let time, let (snapshot, segments, candidates) = catalog.plan(for: time) else {
-            throw .refused("\(folder) does not have that time; it can restore \(availableTimes)")
-        }
-        let searched: [SegmentName] = Array(segments.drop { $0 != candidates.first })
+    /// - Parameter takesFirst: matters if the ring's clock has shown the time more than once.
+    func state(at wanted: RestoreTime, takesFirst: Bool = false) throws(CLIError) -> any SavedState {
+        let (time, plan): (Timestamp, ArchiveCatalog.Plan) = try plan(for: wanted, takesFirst: takesFirst)
+        let segments: [SegmentName] = plan.segments
+        let searched: [SegmentName] = Array(segments.drop { $0 != plan.candidates.first })
         let selection: Selection = try select(time, isInclusive: wanted == .latest, in: searched)
-        let base: BackupChain = try BackupChain([BackupStore.path(of: SegmentName.ofSnapshot(snapshot), in: folder)], in: store)
+        let base: BackupChain = try BackupChain([path(ofSnapshot: plan.snapshot)], in: store)
+        for name in searched.prefix(1) { try check(base.digest, isSnapshotOf: segmentOrJoined(name)) }
         let replay: ArchiveReplay = try ArchiveReplay(over: base, named: folder, asOf: selection.time, encrypts: store.encrypts)
         try forEachChunk(of: segments, ring: base.head.ring, in: selection, replay.add)
         return replay
+    }
+
+    private func plan(for wanted: RestoreTime, takesFirst: Bool) throws(CLIError) -> (Timestamp, ArchiveCatalog.Plan) {
+        guard !catalog.isEmpty else { throw .refused("\(folder) is no archive: it has no file that torc ARCHIVE has written") }
+        guard wanted != .latest || catalog.restoresPresent || catalog.windows.isEmpty else {
+            throw .refused(
+                "\(folder) lacks a snapshot or a file for its latest changes; with -at it can restore \(availableTimes)")
+        }
+        let time: Timestamp? = if case .at(let time) = wanted { time } else { catalog.windows.last?.times.upperBound }
+        let plans: [ArchiveCatalog.Plan] = time.map(catalog.plans) ?? []
+        guard let time, let plan = takesFirst && wanted != .latest ? plans.first : plans.last else {
+            throw .refused("\(folder) does not have that time; it can restore \(availableTimes)")
+        }
+        if plans.count > 1, wanted != .latest, !takesFirst {
+            RingConfiguration.warn(
+                "the ring's clock was set back, and has shown that time twice; this is the later state, and -first takes the earlier"
+            )
+        }
+        return (time, plan)
+    }
+
+    func path(ofSnapshot number: Int) -> String { BackupStore.path(of: SegmentName.ofSnapshot(number), in: folder) }
+
+    /// - Parameter digest: of the file that has the name of the segment's snapshot.
+    func check(_ digest: ContentDigest?, isSnapshotOf segment: Segment) throws(CLIError) {
+        guard let number = segment.name.snapshot, let wanted = segment.snapshotDigest, digest != wanted else { return }
+        throw .refused("\(path(ofSnapshot: number)) is not the snapshot that the archive has written under that name")
+    }
+
+    /// Reads only the head of one of the archive's files.
+    func ring(of name: String) throws(CLIError) -> String {
+        if let segment = SegmentName(name) { return try Segment(segment, in: folder, of: store, readsChunks: false).ring }
+        return try store.reader(of: store.open(BackupStore.path(of: name, in: folder))).head.ring
     }
 
     /// Takes the last consistent point without a write after `time`. If that is too old, it adds a part of what follows.
@@ -82,14 +114,19 @@ final class Archive {
     }
 
     func checkAllFiles() throws(CLIError) {
-        for number in catalog.snapshots.sorted() {
-            _ = try store.check(store.open(BackupStore.path(of: SegmentName.ofSnapshot(number), in: folder)))
+        // The oldest segments may name a snapshot that retention has deleted.
+        let named: [Int] = catalog.segments.compactMap(\.snapshot).filter { $0 >= catalog.segments[0].numbers.lowerBound }
+        for number in catalog.snapshots.union(named).sorted() {
+            let digest: ContentDigest = try store.check(store.open(path(ofSnapshot: number))).check.digest
+            guard let first = catalog.segments.first(where: { $0.snapshot == number }) else { continue }
+            try check(digest, isSnapshotOf: segmentOrJoined(first))
         }
         for (earlier, later) in zip(catalog.segments, catalog.segments.dropFirst())
         where later.numbers.lowerBound != earlier.numbers.upperBound + 1 {
             throw .refused("\(folder) lacks the file after \(earlier); it can restore \(availableTimes)")
         }
-        try forEachChunk(of: catalog.segments, ring: nil) { chunk throws(CLIError) in
+        let ring: String? = try catalog.segments.last.map { name throws(CLIError) in try segmentOrJoined(name).ring }
+        try forEachChunk(of: catalog.segments, ring: ring) { chunk throws(CLIError) in
             guard (try? chunk.decodedRecords()) != nil else { throw .refused("\(folder) has changes that this torc cannot read") }
         }
     }
@@ -106,8 +143,7 @@ final class Archive {
             var next: Segment = try segmentOrJoined(name)
             let chunks: ArraySlice<FeedChunk> = Self.chunks(of: next, after: previous)
             let follows: Bool = next.name.numbers.lowerBound - 1 == previous?.name.numbers.upperBound
-            guard next.ring == ring ?? next.ring, !follows || next.start == previous?.end || next.chunks.first?.isStart == true
-            else {
+            guard next.ring == ring ?? next.ring, !follows || previous.map(next.continues) == true else {
                 throw .refused("\(next.name) does not continue the file before it: two programs may have written to \(folder)")
             }
             for chunk in chunks {

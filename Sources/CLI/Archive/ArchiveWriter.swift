@@ -6,6 +6,8 @@ import TorcModel
 ///
 /// Invariants:
 /// - A segment names a snapshot only if it has no gap since that began, and all its points lie at or after the snapshot's cut.
+/// - The ring's clock does not jump within a segment.
+/// - It deletes no file of another ring.
 /// - A call that throws has changed nothing in memory, and can be repeated.
 /// - In a store without a lock, at most one of two writers keeps a segment of the same number: each lists it after writing it.
 final class ArchiveWriter {
@@ -14,8 +16,9 @@ final class ArchiveWriter {
     private static let joinedBytesMax: Int = 8 << 20
     private static let joinedCountMax: Int = 150
 
-    private let folder: String
-    private let store: BackupStore
+    private let archive: Archive
+    private var folder: String { archive.folder }
+    private var store: BackupStore { archive.store }
     private let isLocked: Bool
     /// True once this writer has stored a segment, or from the start if the folder is locked. Until then it may be the second one.
     private(set) var ownsFolder: Bool
@@ -27,20 +30,53 @@ final class ArchiveWriter {
     /// The latest small segments, as one.
     private var joined: (segment: Segment, bytes: Int)?
     /// A complete snapshot whose cut the feed may not have reached yet.
-    private var awaited: (number: Int, cut: UInt64)?
+    private var awaited: SnapshotJob.Snapshot?
     private var reachedCut: UInt64 = 0
+    /// The files that this writer has stored, and not yet deleted.
+    private var ownFiles: Set<String> = []
+    /// False while the stored files lack a change, or a point after it.
+    private(set) var isSettled: Bool = false
+    private var awaitsPoint: Bool = true
+    /// The latest point that can be restored once it is stored, and the cut of the latest one that is.
+    private(set) var latestPoint: FeedChunk.Point?
+    private(set) var storedCut: UInt64 = 0
+    /// Why it cannot go on where the files end.
+    private(set) var startProblem: String?
 
     init(_ archive: Archive, ring: String, skipping skipped: Set<UInt8>, isLocked: Bool = true) throws(CLIError) {
         (self.isLocked, ownsFolder) = (isLocked, isLocked)
-        (folder, store, catalog) = (archive.folder, archive.store, archive.catalog)
+        (self.archive, catalog) = (archive, archive.catalog)
         let name: SegmentName = SegmentName(numbers: catalog.nextNumber...catalog.nextNumber, snapshot: nil, times: nil)
         open = Segment(name: name, ring: ring, skipped: skipped, start: FeedProgress([]))
-        guard let last = try catalog.segments.last.map(archive.segment) else { return }
-        guard last.ring == ring else {
-            throw .refused("\(folder) is the archive of another ring, \(last.ring): name a new folder")
+        try checkRing()
+        do throws(CLIError) {
+            guard let last = try catalog.segments.last.map(archive.segment), last.skipped == skipped else { return }
+            open.start = last.end
+            (open.name.snapshot, open.snapshotDigest) = (last.name.snapshot, last.snapshotDigest)
+        } catch {
+            guard error.isDamage else { throw error }
+            startProblem = error.message
         }
-        guard last.skipped == skipped else { return }
-        (open.start, open.name.snapshot) = (last.end, last.name.snapshot.flatMap { catalog.snapshots.contains($0) ? $0 : nil })
+    }
+
+    /// Goes by the latest segment that can be read, or else by a snapshot.
+    private func checkRing() throws(CLIError) {
+        var damage: CLIError?
+        for name in catalog.segments.reversed().map(\.description) + catalog.snapshots.sorted(by: >).map(SegmentName.ofSnapshot) {
+            let ring: String
+            do throws(CLIError) { ring = try archive.ring(of: name) } catch {
+                guard error.isDamage else { throw error }
+                damage = damage ?? error
+                continue
+            }
+            guard ring == open.ring else {
+                throw .refused("\(folder) is the archive of another ring, \(ring): name a new folder")
+            }
+            return
+        }
+        if let damage {
+            throw .refused("\(damage.message), and no other file shows whose archive \(folder) is: name a new folder")
+        }
     }
 
     /// Where the feed has to go on; nil if it starts anew.
@@ -55,28 +91,50 @@ final class ArchiveWriter {
     var nextSnapshot: Int { open.name.numbers.lowerBound }
     /// The latest time that can be restored.
     var latestTime: Timestamp? { catalog.segments.last.flatMap { $0.snapshot == nil ? nil : $0.times?.upperBound } }
+    /// Nil while no snapshot goes with the latest segment.
+    var claim: ArchiveAudit.Claim? {
+        guard let last = catalog.segments.last, let snapshot = last.snapshot, snapshot == open.name.snapshot else { return nil }
+        return ArchiveAudit.Claim(snapshot: snapshot, lastSegment: last.numbers.upperBound)
+    }
 
     func add(_ chunk: FeedChunk) throws(CLIError) {
+        let time: Timestamp? = chunk.point?.restorableTime
         if chunk.isStart {
             try flush()
-            (open.name.snapshot, awaited, reachedCut) = (nil, nil, 0)
-        } else if let (number, cut) = awaited, max(reachedCut, chunk.point?.cut ?? 0) >= cut {
+            dropSnapshot()
+            reachedCut = 0
+        } else if let snapshot = awaited, max(reachedCut, chunk.point?.cut ?? 0) >= snapshot.cut {
             try flush()
-            (open.name.snapshot, awaited) = (number, nil)
+            (open.name.snapshot, open.snapshotDigest, awaited) = (snapshot.number, snapshot.digest, nil)
+            (awaitsPoint, isSettled) = (true, false)
+        } else if Self.isJump(from: open.name, to: time) {
+            try flush()
         }
         open.chunks.append(chunk)
         openBytes += chunk.size
-        guard let point = chunk.point else { return }
-        reachedCut = point.cut
-        if case let time = max(point.time, point.latestWrite), point.isConsistent, point.isRecent(at: time) {
-            open.name.include(time)
-        }
+        if !chunk.records.isEmpty { (awaitsPoint, isSettled) = (true, false) }
+        if let point = chunk.point { reachedCut = point.cut }
+        guard let time else { return }
+        open.name.include(time)
+        (awaitsPoint, latestPoint) = (false, chunk.point)
     }
 
-    /// The file is stored, and was begun after the latest chunk that `isStart`.
-    func add(snapshot number: Int, at cut: UInt64) {
-        catalog.add(snapshot: number)
-        awaited = (number, cut)
+    private static func isJump(from name: SegmentName, to time: Timestamp?) -> Bool {
+        guard let last = name.times?.upperBound, let time else { return false }
+        return ClockStep(from: last, to: time) != .small
+    }
+
+    /// The changes from here on need a new snapshot.
+    func dropSnapshot() {
+        (open.name.snapshot, open.snapshotDigest, awaited) = (nil, nil, nil)
+        (awaitsPoint, isSettled, storedCut) = (true, false, 0)
+    }
+
+    /// The file is stored, and was begun after the latest call of `dropSnapshot`.
+    func add(_ snapshot: SnapshotJob.Snapshot) {
+        catalog.add(snapshot: snapshot.number)
+        ownFiles.insert(SegmentName.ofSnapshot(snapshot.number))
+        awaited = snapshot
     }
 
     func flush() throws(CLIError) {
@@ -95,6 +153,8 @@ final class ArchiveWriter {
         } else if openBytes < Self.joinedBytesMax / 2 {
             joined = (open, openBytes)
         }
+        if open.name.snapshot != nil, open.name.times != nil { storedCut = latestPoint?.cut ?? 0 }
+        isSettled = !awaitsPoint
         (open.name.numbers, open.name.times) = (catalog.nextNumber...catalog.nextNumber, nil)
         (open.start, open.chunks, openBytes) = (open.end, [], 0)
     }
@@ -102,6 +162,7 @@ final class ArchiveWriter {
     private func continues(_ segment: Segment) -> Bool {
         segment.name.snapshot == open.name.snapshot && open.chunks.first?.isStart != true
             && segment.name.numbers.count < Self.joinedCountMax
+            && !Self.isJump(from: segment.name, to: open.name.times?.lowerBound)
     }
 
     private func put(_ segment: Segment) throws(CLIError) {
@@ -116,6 +177,7 @@ final class ArchiveWriter {
         }
         if !isLocked, segment.name.numbers.count == 1 { try checkForRival(of: segment.name) }
         ownsFolder = true
+        ownFiles.insert(segment.name.description)
         catalog.add(segment.name)
     }
 
@@ -128,13 +190,31 @@ final class ArchiveWriter {
         throw .refused("another torc ARCHIVE is writing to \(folder)")
     }
 
-    func retain(from time: Timestamp) { catalog.retain(from: time) }
+    func retain(_ span: Duration) { catalog.retain(span) }
 
     /// - Returns: false if there was none to delete.
     func deleteObsoleteFile() throws(CLIError) -> Bool {
         guard let name = catalog.nextObsolete else { return false }
-        try store.remove(BackupStore.path(of: name, in: folder))
+        let path: String = BackupStore.path(of: name, in: folder)
+        if ownFiles.contains(name) ? true : try !isForeign(name) {
+            try store.remove(path)
+        } else {
+            RingConfiguration.warn("\(path) is kept, since it is another ring's, or needs another key")
+        }
+        ownFiles.remove(name)
         catalog.noteDeleted()
         return true
     }
+
+    private func isForeign(_ name: String) throws(CLIError) -> Bool {
+        do throws(CLIError) { return try archive.ring(of: name) != open.ring } catch {
+            guard error.isDamage || error.isAboutKey else { throw error }
+            return error.isAboutKey
+        }
+    }
+}
+
+extension CLIError {
+    /// Of a failure to read a file: true if the file itself is at fault, and not the store, a permission or the key.
+    fileprivate var isDamage: Bool { code != .unavailable && !isDenied && !isAboutKey }
 }

@@ -1,3 +1,4 @@
+import CTorcGNU
 import Glibc
 import TorcFlags
 import TorcModel
@@ -13,39 +14,58 @@ enum RestoreTime: Equatable {
             parse: { text throws(InvalidValue) in
                 guard let time = RestoreTime(text) else {
                     throw InvalidValue(
-                        "not latest, or a time with its zone such as 2026-03-01T14:02:59Z or 2026-03-01T15:02:59+01:00")
+                        "not latest, or a time with its zone such as 2026-03-01T14:02:59Z, '2026-03-01 15:02 +0100' or @1772373779"
+                    )
                 }
                 return time
             }, format: { if case .at(let time) = $0 { time.rfc3339 } else { "latest" } })
     }
 
-    /// RFC 3339. A time without a zone is refused, since a guess would restore the wrong hour.
+    /// For strptime(3), whose `%z` takes Z, +01, +0100 and +01:00. They are ISO 8601, and what mail, HTTP, web servers and date(1) write.
+    private static let forms: [String] =
+        [
+            "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d %H:%M", "%Y/%m/%d %H:%M:%S", "%Y%m%dT%H%M%S",
+            "%a, %d %b %Y %H:%M:%S", "%a %Y-%m-%d %H:%M:%S", "%d %b %Y %H:%M:%S", "%d/%b/%Y:%H:%M:%S", "%a %d %b %Y %I:%M:%S %p",
+        ].flatMap { form in [" %z", " UTC", " GMT", " %z UTC"].map { form + $0 } }
+        + ["%a %b %d %H:%M:%S", "%a %b %d %I:%M:%S %p", "%a %d %b %H:%M:%S"].flatMap { form in
+            [" UTC %Y", " %z %Y", " %Y %z"].map { form + $0 }
+        }
+
+    /// A time without a zone is refused, since a guess would restore the wrong hour. So are names of zones, which mean several.
     init?(_ text: String) {
-        guard text != "latest" else {
+        var text: Substring = Substring(text.uppercased().split(separator: " ").joined(separator: " "))
+        guard text != "LATEST" else {
             self = .latest
             return
         }
-        let bytes: [UInt8] = Array(text.uppercased().utf8)
-        let shape: String = String(
-            decoding: bytes.map { (0x30...0x39).contains($0) ? 0x30 : $0 == 0x20 ? 0x54 : $0 }, as: UTF8.self)
-        let zone: String? = ["Z", "+00:00", "-00:00"].first(where: shape.hasSuffix)
-        guard let zone, shape.hasPrefix("0000-00-00T00:00:00"), case let fraction = shape.dropFirst(19).dropLast(zone.count),
-            fraction.isEmpty || fraction.count > 1 && fraction.first == "." && fraction.dropFirst().allSatisfy({ $0 == "0" })
-        else { return nil }
-        func number(_ start: Int, _ count: Int = 2) -> Int32 {
-            bytes[start..<start + count].reduce(0) { $0 * 10 + Int32($1 - 0x30) }
+        // strptime(3) knows no fractions.
+        var milliseconds: UInt64 = 0
+        if let mark = text.lastIndex(where: ".,".contains), case let digits = text[mark...].dropFirst().prefix(while: \.isNumber),
+            !digits.isEmpty, text[..<mark].count(where: { $0 == ":" }) >= 2 || !text.contains(":")
+        {
+            milliseconds = UInt64((digits + "00").prefix(3)) ?? 0
+            text = text[..<mark] + text[digits.endIndex...]
         }
+        guard
+            let whole = Self.unixMilliseconds(text)
+                ?? Self.forms.lazy.compactMap({ Self.milliseconds(of: String(text), as: $0) }).first
+        else { return nil }
+        self = .at(Timestamp(milliseconds: whole + milliseconds))
+    }
+
+    /// Ten digits are seconds since 1970, and thirteen are milliseconds.
+    private static func unixMilliseconds(_ text: Substring) -> UInt64? {
+        let digits: Substring = text.first == "@" ? text.dropFirst() : text
+        guard digits.allSatisfy(\.isNumber), let number = UInt64(digits) else { return nil }
+        return digits.count == 10 ? number * 1_000 : digits.count == 13 ? number : nil
+    }
+
+    private static func milliseconds(of text: String, as form: String) -> UInt64? {
         var parts: tm = tm()
-        (parts.tm_year, parts.tm_mon, parts.tm_mday) = (number(0, 4) - 1_900, number(5) - 1, number(8))
-        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (number(11), number(14), number(17))
-        let given: [Int32] = [parts.tm_mon, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec]
-        let offset: Int32 =
-            zone == "Z" ? 0 : (number(bytes.count - 5) * 60 + number(bytes.count - 2)) * (zone.first == "+" ? 60 : -60)
-        let seconds: Int = timegm(&parts) - Int(offset)
+        guard torc_parse_time(text, form, &parts) else { return nil }
+        let (offset, day): (Int, Int32) = (parts.tm_gmtoff, parts.tm_mday)
+        let seconds: Int = timegm(&parts) - offset
         // `timegm` moves a 31 April on to May.
-        guard seconds >= 0, given == [parts.tm_mon, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec] else { return nil }
-        let digits: Int = min(max(fraction.count - 1, 0), 3)
-        let milliseconds: Int32 = digits == 0 ? 0 : number(20, digits) * [100, 10, 1][digits - 1]
-        self = .at(Timestamp(milliseconds: UInt64(seconds) * 1_000 + UInt64(milliseconds)))
+        return seconds >= 0 && parts.tm_mday == day ? UInt64(seconds) * 1_000 : nil
     }
 }

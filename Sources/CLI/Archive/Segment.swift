@@ -14,9 +14,14 @@ struct Segment: Equatable {
     var skipped: Set<UInt8>
     /// Where the segment before it ends. Empty if there is none.
     var start: FeedProgress
+    /// The content of the snapshot that its name gives. Nil without one, or if 0.3.0 has taken that.
+    var snapshotDigest: ContentDigest?
     var chunks: [FeedChunk] = []
 
     var end: FeedProgress { chunks.last?.progress ?? start }
+
+    /// Whether it goes on where the other ends, or says that it does not.
+    func continues(_ previous: Segment) -> Bool { start == previous.end || chunks.first?.isStart == true }
 
     func write(to file: any ByteSink) throws(CLIError) {
         var (content, count): (ByteWriter, UInt32) = (ByteWriter(), 0)
@@ -29,6 +34,7 @@ struct Segment: Equatable {
         content.write(ring)
         content.write(skipped.sorted())
         content.write(start)
+        content.write(snapshotDigest)
         try put(.head)
         for chunk in chunks {
             content.write(chunk)
@@ -40,27 +46,33 @@ struct Segment: Equatable {
 }
 
 extension Segment {
-    init(_ name: SegmentName, in folder: String, of store: BackupStore) throws(CLIError) {
+    /// - Parameter readsChunks: false reads only the head.
+    init(_ name: SegmentName, in folder: String, of store: BackupStore, readsChunks: Bool = true) throws(CLIError) {
         let path: String = BackupStore.path(of: name.description, in: folder)
         let content: DecryptingSource = try store.content(of: store.open(path))
-        guard try BackupFormat.check(content.read(BackupFormat.bytes), of: path) == BackupFormat.changesNumber else {
+        let format: UInt32 = try BackupFormat.check(content.read(BackupFormat.bytes), of: path)
+        guard [BackupFormat.changesNumber, BackupFormat.firstChangesNumber].contains(format) else {
             throw BackupReader.damage(path, 0)
         }
         self.init(name: name, ring: "", skipped: [], start: FeedProgress([]))
         for number in UInt32(0)... {
             let block: BackupBlock = try BackupReader.next(number, content.read, path, ContentDigest.Running())
             if block.kind == .end, number > 0, try content.read(1).isEmpty { return }
-            do throws(DecodeError) { try take(block) } catch { throw BackupReader.damage(path, number) }
+            do throws(DecodeError) { try take(block, of: format) } catch { throw BackupReader.damage(path, number) }
+            guard readsChunks else { return }
         }
     }
 
-    private mutating func take(_ block: BackupBlock) throws(DecodeError) {
+    private mutating func take(_ block: BackupBlock, of format: UInt32) throws(DecodeError) {
+        let isCurrent: Bool = format == BackupFormat.changesNumber
         var reader: ByteReader = ByteReader(block.plain)
         guard block.kind == (block.number == 0 ? .head : .pieces) else { throw .invalid("block") }
         if block.kind == .head {
             guard try reader.readString(max: 256) == name.description else { throw .invalid("name") }
-            (ring, skipped, start) = try (reader.readString(max: 256), Set(reader.readBytes(max: Database.count)), reader.read())
+            (ring, skipped) = try (reader.readString(max: 256), Set(reader.readBytes(max: Database.count)))
+            start = try FeedProgress(from: &reader, hasBranches: isCurrent)
+            if isCurrent { snapshotDigest = try reader.readOptional() }
         }
-        while !reader.isAtEnd { chunks.append(try reader.read()) }
+        while !reader.isAtEnd { chunks.append(try FeedChunk(from: &reader, hasBranches: isCurrent)) }
     }
 }

@@ -5,9 +5,17 @@ import TorcModel
 
 /// Writes one snapshot of an archive, on a thread of its own. It is an ordinary backup.
 final class SnapshotJob {
-    typealias Outcome = Result<(cut: UInt64, bytes: UInt64), CLIError>
+    struct Snapshot {
+        let number: Int
+        let cut: UInt64
+        let digest: ContentDigest
+        /// Of its keys and values.
+        let bytes: UInt64
+    }
 
-    let number: Int
+    typealias Outcome = Result<Snapshot, CLIError>
+
+    private let number: Int
     private let state: Monitor<(outcome: Outcome?, isCancelled: Bool)> = Monitor((nil, false))
 
     init(_ number: Int, of place: RingPlace, _ options: ArchiveOptions, _ filter: FeedFilter) throws(CLIError) {
@@ -24,17 +32,17 @@ final class SnapshotJob {
 
     func cancel() { state.withLock { $0.isCancelled = true } }
 
-    private func write(_ place: RingPlace, _ options: ArchiveOptions, _ filter: FeedFilter) throws(CLIError) -> (UInt64, UInt64) {
+    private func write(_ place: RingPlace, _ options: ArchiveOptions, _ filter: FeedFilter) throws(CLIError) -> Snapshot {
         let configuration: RingConfiguration = try RingConfiguration.fetch(options.backup, from: place)
         var copy: RingCopy = RingCopy(of: place, with: configuration, bytesPerSecond: options.backup.bytesPerSecond)
         (copy.filter, copy.isCancelled) = (filter, { self.isCancelled })
         let path: String = BackupStore.path(of: SegmentName.ofSnapshot(number), in: options.folder)
-        let file: any ByteSink = try BackupStore(keyFile: options.backup.keyFile).create(path)
+        let file: any ByteSink = try BackupStore(keyFile: options.backup.keyFile).create(path, expectedBytes: place.dataBytes())
         do throws(CLIError) {
-            let (writer, cut): (BackupWriter, Timestamp) = try copy.write(to: file)
+            let (writer, cut, time): (BackupWriter, UInt64, Timestamp) = try copy.write(to: file)
             try file.finish()
-            place.report(.backup, asOf: cut)
-            return (cut.milliseconds, writer.sum.bytes)
+            place.report(.backup, asOf: time)
+            return Snapshot(number: number, cut: cut, digest: writer.digest, bytes: writer.sum.bytes)
         } catch {
             file.discard()
             throw error

@@ -53,6 +53,9 @@ struct BackupChain: SavedState {
     /// The version at which it has each slot.
     var versions: [Version] { links.last?.check.versions ?? [] }
 
+    /// Names the content of the latest file.
+    var digest: ContentDigest? { links.last?.check.digest }
+
     var needsTrialRun: Bool { links.contains(where: \.check.hasPages) }
 
     private func open(_ file: BackupFile) throws(CLIError) -> BackupReader {

@@ -27,16 +27,12 @@ struct BackupCommand {
     static func run(_ question: BackupQuestion, _ place: RingPlace) throws(CLIError) -> TransferReport {
         let store: BackupStore = try BackupStore(keyFile: question.keyFile)
         guard let count = question.keptCount else { return try BackupCommand(question, place, store).run() }
-        let folder: BackupFolder = try BackupFolder(question.files[0], in: store)
+        let folder: BackupFolder = try BackupFolder(question.files[0], of: place.id, in: store)
         var question: BackupQuestion = question
         question.files = [folder.newFile]
         let report: TransferReport = try BackupCommand(question, place, store).run()
         do throws(CLIError) {
-            for path in try folder.removeAll(butLatest: count) {
-                RingConfiguration.warn(
-                    "\(path) is kept, since all newer backups are much smaller: delete it if its data is not needed"
-                )
-            }
+            try folder.removeAll(butLatest: count).forEach(RingConfiguration.warn)
         } catch {
             throw CLIError(
                 message: "the backup is in \(folder.newFile), but older ones remain: \(error.message)", code: error.code)
@@ -45,14 +41,14 @@ struct BackupCommand {
     }
 
     private func run() throws(CLIError) -> TransferReport {
-        let file: any ByteSink = try store.create(question.files[0])
+        let file: any ByteSink = try store.create(question.files[0], expectedBytes: place.dataBytes())
         do throws(CLIError) {
             let configuration: RingConfiguration = try RingConfiguration.fetch(question, from: place)
             if !configuration.users.isEmpty { (file as? BackupFile)?.hideFromOthers() }
             let copy: RingCopy = RingCopy(of: place, with: configuration, since: older, bytesPerSecond: question.bytesPerSecond)
-            let (writer, cut): (BackupWriter, Timestamp) = try copy.write(to: file)
+            let (writer, _, time): (BackupWriter, UInt64, Timestamp) = try copy.write(to: file)
             try file.finish()
-            place.report(.backup, asOf: cut)
+            place.report(.backup, asOf: time)
             let (entries, bytes, size): (UInt64, UInt64, UInt64) = (writer.keys, writer.sum.bytes, store.size(for: writer.bytes))
             let kind = older.map { " written since \($0.name)" } ?? ""
             return TransferReport(

@@ -1,11 +1,13 @@
 import Glibc
 import TorcBackupFiles
+import TorcBase
 import TorcModel
 
 /// BACKUP FOLDER -keep N: full backups named by their time, of which the latest N are kept.
 ///
 /// Invariants:
 /// - Only files with such a name are removed, only after a new backup is stored, and never that one.
+/// - A file is removed, or counts among the latest, only if its head shows that it is of this ring.
 /// - A backup that holds over ten times as much as every newer one that stays is not removed. After a mistaken FLUSHALL it is the
 ///   only one with the data.
 final class BackupFolder {
@@ -15,6 +17,7 @@ final class BackupFolder {
     private static let tellingBytesMin: UInt64 = 1 << 20
 
     private let path: String
+    private let ring: String
     private let store: BackupStore
     private let newName: String
     /// The results of `contentBytes`, by name.
@@ -22,17 +25,18 @@ final class BackupFolder {
 
     var newFile: String { BackupStore.path(of: newName, in: path) }
 
-    init(_ path: String, in store: BackupStore) throws(CLIError) {
-        var (now, parts): (time_t, tm) = (Glibc.time(nil), tm())
-        var text: [CChar] = Array(repeating: 0, count: 64)
-        gmtime_r(&now, &parts)
-        let count: Int = strftime(&text, text.count, "torc-%Y%m%dT%H%M%SZ.backup", &parts)
-        (self.path, self.store) = (path, store)
-        newName = String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
-        do throws(CLIError) { _ = try store.list(path) } catch {
+    init(_ path: String, of ring: String, in store: BackupStore) throws(CLIError) {
+        let taken: Set<String>
+        do throws(CLIError) { taken = Set(try store.list(path).map(\.name)) } catch {
             throw CLIError(message: "-keep needs a folder; \(error.message)", code: error.code)
         }
+        // Another ring's backup may have begun in the same second.
+        var second: time_t = Glibc.time(nil)
+        while taken.contains(Self.name(at: second)) || taken.contains(Self.name(at: second) + ".partial") { second += 1 }
+        (self.path, self.ring, self.store, newName) = (path, ring, store, Self.name(at: second))
     }
+
+    private static func name(at second: time_t) -> String { UTCTime.text("torc-%Y%m%dT%H%M%SZ.backup", at: second) }
 
     /// The backups that `-keep` has written there, oldest first.
     static func backups(in path: String, of store: BackupStore) throws(CLIError) -> [BackupStore.Item] {
@@ -50,25 +54,36 @@ final class BackupFolder {
         return Timestamp(milliseconds: UInt64(clamping: timegm(&parts)) * 1_000)
     }
 
-    /// - Returns: the paths of the older backups that stay because they hold much more.
+    /// - Returns: a warning for each older backup that stays because it holds much more, or cannot be read.
     func removeAll(butLatest count: Int) throws(CLIError) -> [String] {
         let all: [BackupStore.Item] = try Self.backups(in: path, of: store)
-        let older: [BackupStore.Item] = all.filter { $0.name != newName }
+        var (older, warnings): ([BackupStore.Item], [String]) = ([], [])
+        for item in all where item.name != newName {
+            do throws(CLIError) { if try store.reader(of: store.open(item.path)).head.ring == ring { older.append(item) } } catch
+            {
+                guard error.code != .unavailable else { throw error }
+                warnings.append("\(item.path) is kept, since it may be another ring's: \(error.message)")
+            }
+        }
         var staying: [BackupStore.Item] = all.filter { $0.name == newName } + older.suffix(count - 1)
-        var spared: [String] = []
         for old in older.dropLast(count - 1).reversed() {
             var isLastWithData: Bool = true
             for new in staying where isLastWithData { isLastWithData = try dwarfs(old, new) }
-            if isLastWithData { (staying, spared) = (staying + [old], spared + [old.path]) } else { try store.remove(old.path) }
+            guard isLastWithData else {
+                try store.remove(old.path)
+                continue
+            }
+            staying.append(old)
+            warnings.append("\(old.path) is kept, since all newer backups are much smaller: delete it if its data is not needed")
         }
-        return spared
+        return warnings
     }
 
     private func dwarfs(_ old: BackupStore.Item, _ new: BackupStore.Item) throws(CLIError) -> Bool {
         if old.size / Self.lossFactor > new.size { return true }
         guard new.size < Self.tellingBytesMin else { return false }
         let newBytes: UInt64? = try contentBytes(of: new)
-        // It may only need another key, or a permission.
+        // A damaged backup may still be the only one with the data.
         guard let oldBytes = try contentBytes(of: old) else { return old.size > new.size + new.size / 10 }
         return oldBytes > (newBytes ?? 0) * Self.lossFactor
     }

@@ -25,6 +25,7 @@ struct BackupQuestion: Equatable {
     var flushes: Bool = false
     /// If set, the file is an archive.
     var time: RestoreTime?
+    var takesFirst: Bool = false
 
     /// Of a backup, unless it is told otherwise: it leaves the ring to its clients.
     static let backupBytesPerSecond = 30_000_000
@@ -51,6 +52,7 @@ struct BackupQuestion: Equatable {
             "prefix", "TEXT", \.prefix, .text, "only keys that begin so; the ring may have others")
         let flags: [Flag<BackupQuestion>] = [
             .value("at", "TIME", \.time, RestoreTime.kind, "FILE is an archive; restores its state of that time, or the latest"),
+            .toggle("first", \.takesFirst, "with -at: the first of two moments at which the ring's clock showed that time"),
             rate, prefix, .toggle("no-keys", \.skipsKeys, "only users and settings; the ring may have keys"),
             .toggle("replace-users", \.replacesUsers, "overwrites users that the ring already has"),
             .toggle("merge", \.merges, "overwrites the backup's keys, and keeps the ring's others"),

@@ -14,6 +14,8 @@ struct BackupReader {
     private(set) var bytes: UInt64 = 0
     /// What its end said; nil: it has not come.
     private(set) var sum: BackupSum?
+    /// For each slot, the history that its version belongs to. It is empty until the end, and in formats before 14.
+    private(set) var branches: [Lineage.Branch?] = []
     /// Over the checksums of all blocks so far.
     private let blockChecksums = ContentDigest.Running()
 
@@ -22,7 +24,9 @@ struct BackupReader {
         self.name = name
         self.read = read
         let format: UInt32 = try BackupFormat.check(try read(BackupFormat.bytes), of: name)
-        guard format != BackupFormat.changesNumber else { throw .refused("\(name) is a part of an archive: name its folder") }
+        guard ![BackupFormat.changesNumber, BackupFormat.firstChangesNumber].contains(format) else {
+            throw .refused("\(name) is a part of an archive: name its folder")
+        }
         let block = try Self.next(0, read, name, blockChecksums)
         guard block.kind == .head, let head = Self.decode(block.plain) as BackupHead? else { throw Self.damage(name, 0) }
         self.head = head
@@ -56,8 +60,14 @@ struct BackupReader {
             }
             return pieces
         case .end:
-            sum = Self.decode(block.plain)
-            guard sum != nil, try read(1).isEmpty else { throw Self.damage(name, blocks) }
+            var reader: ByteReader = ByteReader(block.plain)
+            sum = try? reader.read()
+            while !reader.isAtEnd {
+                do { branches.append(try reader.readOptional()) } catch { throw Self.damage(name, blocks) }
+            }
+            guard sum != nil, [0, Slot.count].contains(branches.count), try read(1).isEmpty else {
+                throw Self.damage(name, blocks)
+            }
             return nil
         }
     }

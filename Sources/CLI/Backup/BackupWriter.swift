@@ -16,6 +16,10 @@ struct BackupWriter {
     private(set) var scripts: UInt64 = 0
     /// What has been written.
     private(set) var bytes: UInt64 = 0
+    private let blockChecksums: ContentDigest.Running = ContentDigest.Running()
+
+    /// As `BackupReader.digest`.
+    var digest: ContentDigest { blockChecksums.digest }
 
     /// - Parameters:
     ///   - format: tests pass an earlier one.
@@ -44,10 +48,13 @@ struct BackupWriter {
         if pieces.count >= Self.blockBytes { try flush() }
     }
 
-    /// It is whole.
-    mutating func finish() throws(CLIError) {
+    /// - Parameter branches: as `BackupReader.branches`.
+    mutating func finish(in branches: [Lineage.Branch?] = []) throws(CLIError) {
         try flush()
-        try put(.end, sum)
+        var end: ByteWriter = ByteWriter()
+        end.write(sum)
+        for branch in branches { end.write(branch) }
+        try put(.end, end.bytes)
     }
 
     private mutating func flush() throws(CLIError) {
@@ -63,7 +70,9 @@ struct BackupWriter {
     }
 
     private mutating func put(_ kind: BackupBlock.Kind, _ plain: [UInt8]) throws(CLIError) {
-        try put(BackupBlock(kind: kind, number: blocks, plain: plain).bytes())
+        let block: [UInt8] = try BackupBlock(kind: kind, number: blocks, plain: plain).bytes()
+        block.suffix(BackupBlock.checksumBytes).withUnsafeBytes { blockChecksums.add($0) }
+        try put(block)
         blocks += 1
     }
 

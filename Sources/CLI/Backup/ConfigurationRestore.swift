@@ -63,7 +63,7 @@ struct ConfigurationRestore {
         guard !users.isEmpty else { return 0 }
         let existing: [SavedUser] = try ring.users()
         let plan: UserPlan = UserPlan(
-            saved: users, existing: existing, operatorName: operatorName, replaces: question.replacesUsers)
+            saved: users, existing: existing, operatorName: operatorName, replaces: question.replacesUsers, isOld: true)
         try ring.set(plan.changes)
         for warning in plan.warnings { RingConfiguration.warn(warning) }
         return plan.changes.count

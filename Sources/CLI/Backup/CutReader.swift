@@ -12,32 +12,49 @@ final class CutReader {
 
     private let source: SlotSource
     private let indices: Range<Int>
-    private let olderVersions: [Version]?
+    /// Each slot's version in an older backup, if only what is newer is wanted.
+    private var olderVersions: [Version]?
     private let onPiece: (SlotPiece) throws(CLIError) -> Void
-    private var cut: UInt64 = 0
+    private(set) var cut: UInt64 = 0
     private var pace: Pace
     private var progress: ProgressLine = ProgressLine()
     private var bytesRead: UInt64 = 0
 
-    /// - Parameter olderVersions: each slot's version in an older backup, if only what is newer is wanted.
     init(
-        of place: RingPlace, slots indices: Range<Int> = 0..<Slot.count, since olderVersions: [Version]? = nil,
-        bytesPerSecond: Int,
+        of place: RingPlace, slots indices: Range<Int> = 0..<Slot.count, bytesPerSecond: Int,
         onPiece: @escaping (SlotPiece) throws(CLIError) -> Void
     ) {
         (source, pace) = (SlotSource(place.connect()), Pace(bytesPerSecond: bytesPerSecond))
-        (self.indices, self.olderVersions, self.onPiece) = (indices, olderVersions, onPiece)
+        (self.indices, self.onPiece) = (indices, onPiece)
     }
 
-    /// - Parameter onStart: is called before the first slot of each attempt, with about the time of its cut.
-    func read(onStart: (Timestamp) -> Void) throws(CLIError) {
+    /// About the time of the latest cut. After a clock has been set back, the numbers of cuts are ahead of the time.
+    private(set) var time: Timestamp = BackupCommand.now
+
+    /// As `read`, for a backup.
+    /// - Returns: `BackupReader.branches`.
+    func read(since older: OlderBackup?, onStart: () -> Void) throws(CLIError) -> [Lineage.Branch?] {
+        var before: SlotLineages?
+        try read { () throws(CLIError) in
+            before = try source.lineages()
+            olderVersions = before.flatMap { older?.versions(in: $0) }
+            onStart()
+        }
+        let after: SlotLineages = try source.lineages()
+        // A slot that was repaired meanwhile has no history that the next backup could continue.
+        return Slot.all.map { before?[$0].branches.last.map(after[$0].includes) == false ? nil : after[$0].branches.last }
+    }
+
+    /// - Parameter onStart: is called before the first slot of each attempt.
+    func read(onStart: () throws(CLIError) -> Void) throws(CLIError) {
         defer { progress.end() }
         for (attempt, seconds) in Self.pauseSeconds.enumerated() {
             if attempt > 0 { RingConfiguration.warn("the ring could not keep the backup's point in time; starting over") }
             sleep(seconds)
             (cut, bytesRead) = (try source.openCut(), 0)
             defer { source.close(cut: cut) }
-            onStart(Timestamp(milliseconds: cut))
+            time = min(Timestamp(milliseconds: cut), BackupCommand.now)
+            try onStart()
             if try addAllSlots() { return }
         }
         throw CLIError(

@@ -6,7 +6,8 @@ struct OlderBackup {
     let name: String
     let link: BackupLink
     /// Of each slot the version as which it is there, or in those before it.
-    let versions: [Version]
+    private let versions: [Version]
+    private let branches: [Lineage.Branch?]
 
     /// Reads it to its end: on one that is torn or damaged nothing can rest.
     /// - Parameter ring: whose backup is to go on from it.
@@ -20,6 +21,14 @@ struct OlderBackup {
         }
         name = source.name
         link = BackupLink(digest: check.digest, time: reader.head.time)
-        versions = check.versions
+        (versions, branches) = (check.versions, reader.branches)
+    }
+
+    /// Each slot's version, if the ring's history includes it. The other slots get one that no ring has, so they are read whole.
+    func versions(in lineages: SlotLineages) -> [Version] {
+        Slot.all.map { slot in
+            let isIncluded: Bool = branches.dropFirst(slot.index).first?.map(lineages[slot].includes) == true
+            return isIncluded ? versions[slot.index] : Version(rawValue: .max)
+        }
     }
 }

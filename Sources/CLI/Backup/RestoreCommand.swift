@@ -37,7 +37,9 @@ struct RestoreCommand {
 
     private func openState() throws(CLIError) -> any SavedState {
         let store: BackupStore = try BackupStore(keyFile: question.keyFile)
-        if let time = question.time { return try Archive(question.files[0], in: store).state(at: time) }
+        if let time = question.time {
+            return try Archive(question.files[0], in: store).state(at: time, takesFirst: question.takesFirst)
+        }
         guard !BackupStore.isFolder(question.files[0]) else {
             throw .refused("\(question.files[0]) is a folder: name a backup in it, or give the time with -at if it is an archive")
         }

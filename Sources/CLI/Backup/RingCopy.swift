@@ -16,21 +16,16 @@ struct RingCopy {
     }
 
     /// Does not finish the file.
-    /// - Returns: also the number of its cut, which is about its time.
-    func write(to file: any ByteSink) throws(CLIError) -> (writer: BackupWriter, cut: Timestamp) {
-        var cut: Timestamp = BackupCommand.now
-        let head: BackupHead = BackupHead(ring: place.id, time: cut, slots: UInt32(Slot.count), older: older?.link)
+    /// - Returns: also the number and the time of its cut.
+    func write(to file: any ByteSink) throws(CLIError) -> (writer: BackupWriter, cut: UInt64, time: Timestamp) {
+        let head: BackupHead = BackupHead(ring: place.id, time: BackupCommand.now, slots: UInt32(Slot.count), older: older?.link)
         var writer: BackupWriter = try BackupWriter(head, configuration: configuration, write: file.write)
-        let reader: CutReader = CutReader(of: place, since: older?.versions, bytesPerSecond: bytesPerSecond) {
-            piece throws(CLIError) in
+        let reader: CutReader = CutReader(of: place, bytesPerSecond: bytesPerSecond) { piece throws(CLIError) in
             guard !isCancelled() else { throw CLIError(message: "the snapshot was interrupted", code: .unavailable) }
             try writer.add(filter.applied(to: piece))
         }
-        try reader.read {
-            cut = $0
-            writer.restartCounts()
-        }
-        try writer.finish()
-        return (writer, cut)
+        let branches: [Lineage.Branch?] = try reader.read(since: older) { writer.restartCounts() }
+        try writer.finish(in: branches)
+        return (writer, reader.cut, reader.time)
     }
 }

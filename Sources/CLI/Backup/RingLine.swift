@@ -10,7 +10,7 @@ final class RingLine {
     private static let pauseMilliseconds: Int32 = 200
 
     private var servers: [NodeAddress]
-    private let access: Access
+    private let login: RingLogin
     private let patience: Duration
     private let language: Language
     private let loop: Loop?
@@ -22,17 +22,18 @@ final class RingLine {
 
     /// - Parameter servers: at least one.
     init(
-        _ servers: [NodeAddress], _ access: Access, patience: Duration, speaking language: Language = .http, on loop: Loop? = nil
+        _ servers: [NodeAddress], _ login: RingLogin, patience: Duration, speaking language: Language = .http,
+        on loop: Loop? = nil
     ) {
         (self.language, self.loop) = (language, loop)
-        self.access = access
+        self.login = login
         self.servers = servers
         self.patience = patience
     }
 
     func current() throws(CLIError) -> ServerLine {
         if let line { return line }
-        let new = try ServerLine(to: servers[0], access, patience: patience, speaking: language, on: loop)
+        let new = try ServerLine(to: servers[0], login.access, patience: patience, speaking: language, on: loop)
         line = new
         number += 1
         return new

@@ -13,14 +13,14 @@ struct RingPlace {
     let user: String
     /// True if it follows another ring.
     let isStandby: Bool
-    private let access: Access
+    private let login: RingLogin
     /// The address of the node that leads all shards, if one does.
     private let leader: NodeAddress?
 
-    init(client: TorcClient, servers: [NodeAddress], timeout: Duration) throws(CLIError) {
+    init(client: TorcClient, passwordFile: String?, servers: [NodeAddress], timeout: Duration) throws(CLIError) {
         let status: TorcStatus
         do throws(TorcError) {
-            access = try Access(client.options)
+            login = try RingLogin(client.options, passwordFile: passwordFile)
             status = try client.awaitAnswer(to: JSONRequest(kind: .status)).status()
         } catch {
             throw CLIError(error)
@@ -58,15 +58,36 @@ struct RingPlace {
         return status.ring.contains { $0.name == "id" && $0.value == id } ? status : nil
     }
 
-    func connect() -> RingLine { RingLine(servers, access, patience: timeout) }
+    /// About the size of all keys and values now; 0 if no node says.
+    func dataBytes() -> UInt64 {
+        let found: TorcStatus? = servers.lazy.compactMap { status(at: $0, patience: timeout) }.first
+        return found?.databases.reduce(0) { $0 &+ $1.bytes } ?? 0
+    }
+
+    /// Whether a client without a login may read any key.
+    func isReadableByAnyone() throws(CLIError) -> Bool {
+        var failure: CLIError = .unreachable("the files for TLS cannot be read")
+        for node in servers {
+            guard let access = login.anonymous else { break }
+            do throws(CLIError) {
+                let line: ServerLine = try ServerLine(to: node, access, patience: timeout, speaking: .resp)
+                let error: String = try line.ask(RedisRequest("GET", word(UInt64.random(in: 0 ... .max)))).errorText ?? ""
+                return !error.hasPrefix("NOAUTH") && !error.hasPrefix("NOPERM")
+            } catch { failure = error }
+        }
+        throw failure
+    }
+
+    func connect() -> RingLine { RingLine(servers, login, patience: timeout) }
 
     func connect(to node: NodeAddress, patience: Duration) throws(CLIError) -> ServerLine {
-        try ServerLine(to: node, access, patience: patience)
+        try ServerLine(to: node, login.access, patience: patience)
     }
 
     /// Tells the ring the age of its backup or archive. It is tried once at each node.
-    func report(_ note: RingNote, asOf time: Timestamp, patience: Duration = .seconds(2)) {
-        let target: String = "\(HTTPNodeRequest.backupsPath)?time_ms=\(time.milliseconds)&archive=\(note == .archive)"
+    func report(_ note: RingNote, asOf time: Timestamp, gaps: Int = 0, patience: Duration = .seconds(2)) {
+        let query: String = "time_ms=\(time.milliseconds)&archive=\(note == .archive)&gaps=\(min(gaps, Int(UInt16.max)))"
+        let target: String = "\(HTTPNodeRequest.backupsPath)?\(query)"
         for node in servers {
             guard let line = try? connect(to: node, patience: patience), (try? line.ask("POST", target, [])) != nil else {
                 continue
@@ -78,6 +99,6 @@ struct RingPlace {
 
     /// It waits longer, since one large key can take many seconds.
     func connectAsRedis(on loop: Loop? = nil) -> RingLine {
-        RingLine(servers, access, patience: max(timeout, .seconds(30)), speaking: .resp, on: loop)
+        RingLine(servers, login, patience: max(timeout, .seconds(30)), speaking: .resp, on: loop)
     }
 }

@@ -23,6 +23,24 @@ final class SlotSource {
         return number
     }
 
+    /// The number of a cut that lies after every acknowledged write.
+    func presentCut() throws(CLIError) -> UInt64 {
+        let cut: UInt64 = try openCut()
+        close(cut: cut)
+        return cut
+    }
+
+    func lineages() throws(CLIError) -> SlotLineages {
+        asked = nil
+        return try ring.retrying { line throws(CLIError) in
+            try line.ask("GET", HTTPNodeRequest.lineagesPath)
+            guard let lineages: SlotLineages = try line.readAnswer().flatMap(BackupReader.decode) else {
+                throw .unreachable("a server sent what is not the ring's history")
+            }
+            return lineages
+        }
+    }
+
     /// It is tried once, since the nodes also close a cut by themselves.
     func close(cut: UInt64) {
         guard asked == nil, let line = try? ring.current() else { return }

@@ -59,11 +59,17 @@ struct VerifyCommand: Equatable {
     }
 
     private func verify(_ archive: Archive, printsJSON: Bool, _ printer: Printer) throws(CLIError) -> ExitCode {
-        if time == nil { try archive.checkAllFiles() }
         var summary: Summary = try Summary(of: archive.state(at: time ?? .latest))
-        summary.windows = archive.catalog.windows.map(\.times)
+        var failure: CLIError?
+        do throws(CLIError) { if time == nil { try archive.checkAllFiles() } } catch { failure = error }
+        if case let count = archive.catalog.gapCount, count > 0, time == nil, failure == nil {
+            failure = CLIError(
+                message: "\(archive.folder) has \(Amount.count(count, "gap")) between these times", code: .keyNotFound)
+        }
+        (summary.windows, summary.isIntact) = (archive.catalog.windows.map(\.times), failure == nil)
         printer.line(printsJSON ? summary.json : Array(summary.text.utf8))
         if !printsJSON { printer.line("it can restore \(archive.availableTimes)") }
+        if let failure { throw failure }
         return .ok
     }
 
@@ -75,6 +81,8 @@ struct VerifyCommand: Equatable {
         var keyCount: Int = 0
         /// Nil unless it is of an archive.
         var windows: [ClosedRange<Timestamp>]?
+        /// False if only this state is.
+        var isIntact: Bool = true
 
         init(of saved: any SavedState) throws(CLIError) {
             (name, head) = (saved.name, saved.head)
@@ -93,7 +101,7 @@ struct VerifyCommand: Equatable {
         }
 
         var text: String {
-            "\(name) is intact: \(Amount.count(keyCount, "key")), \(Amount.bytes(sum.bytes)), as of \(head.time.rfc3339)"
+            "\(name) \(isIntact ? "is intact" : "has its latest state"): \(Amount.count(keyCount, "key")), \(Amount.bytes(sum.bytes)), as of \(head.time.rfc3339)"
         }
 
         var json: [UInt8] {

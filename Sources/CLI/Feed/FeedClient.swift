@@ -37,6 +37,8 @@ final class FeedClient {
     private var replyBytes: Int = 0
     /// Why the latest request that failed did so.
     private(set) var trouble: String?
+    /// What the latest answer has said.
+    private(set) var isOfStandby: Bool = false
 
     init(_ place: RingPlace) { (self.place, nodes) = (place, place.servers.map(Node.init)) }
 
@@ -90,6 +92,7 @@ final class FeedClient {
         do throws(CLIError) {
             let reply: FeedReply = try exchange(request, with: node)
             learn(of: reply.nodes)
+            isOfStandby = reply.isOfStandby
             return reply
         } catch {
             guard error.isPassing else { throw error }

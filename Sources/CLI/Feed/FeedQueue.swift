@@ -22,6 +22,8 @@ final class FeedQueue {
     /// The space that its files take.
     var storedBytes: Int { spool.end + (earlier?.end ?? 0) }
 
+    var waitingBytes: Int { spool.count + (earlier?.count ?? 0) }
+
     func add(_ chunk: FeedChunk) throws(CLIError) {
         var (body, length): (ByteWriter, ByteWriter) = (ByteWriter(reserving: chunk.records.count + 1_024), ByteWriter())
         body.write(chunk)

@@ -45,6 +45,9 @@ final class FeedTap {
     /// Call this when a restart would resume at `progress` or later. The nodes may then drop earlier changes sooner.
     func noteStored(_ progress: FeedProgress?) { queue.withLock { $0.stored = progress } }
 
+    /// True if more waits in the queue than the ring sends at a time.
+    var isBehind: Bool { queue.withLock { $0.chunks.waitingBytes > 4 << 20 } }
+
     /// - Returns: nil if none has come in that time.
     func next(within span: Duration) throws(CLIError) -> FeedChunk? {
         let deadline: timespec = timespec.now.adding(span)
@@ -92,17 +95,24 @@ final class FeedTap {
                     if exchange(&hasWarned, with: false) { RingConfiguration.warn("the ring's changes are arriving again") }
                     (heardAt, movedAt) = (.now, .now)
                 }
-                cursor = outcome == .gap ? nil : current
-            }
-            if outcome == .gap {
-                RingConfiguration.warn("the nodes no longer have the next changes, so a new snapshot is needed")
+                if current.hasLostHistory {
+                    RingConfiguration.warn("the ring has been reset to older data or repaired, so a new snapshot is needed")
+                } else if outcome == .gap {
+                    RingConfiguration.warn(
+                        "the nodes no longer have the next changes, or have been reset to older data, so a new snapshot is needed"
+                    )
+                } else {
+                    cursor = current
+                }
             }
             if .now - movedAt >= otherNodeAfter {
                 client.preferNextNode()
                 movedAt = .now - otherNodeAfter / 2
             }
             if .now - heardAt >= warnAfter, !exchange(&hasWarned, with: true) {
-                RingConfiguration.warn("waiting for the ring's changes: \(client.trouble ?? "a shard has no leader, or is busy")")
+                let standby: String = "the ring has become a standby. Follow the ring that takes the writes now, or switch back"
+                let reason: String = client.isOfStandby ? standby : client.trouble ?? "a shard has no leader, or is busy"
+                RingConfiguration.warn("waiting for the ring's changes: \(reason)")
             }
             if outcome == .idle { usleep(pollMicroseconds) }
         }

@@ -127,6 +127,9 @@ final class ImportCommand {
             }
         }
         for line in survey.moduleLines { printer.error(line) }
+        if let count = (snapshot as? FileSnapshot)?.protectedKeyCount, count > 0 {
+            printer.error("\(Amount.count(count, "key")) will lose the protection from eviction, which Torc does not have")
+        }
         try check(snapshot, survey)
         if options.isDryRun { return try describe(survey) }
         guard survey.unsupportedCount == 0 || options.skipsUnsupported else {

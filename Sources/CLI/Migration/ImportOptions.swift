@@ -31,7 +31,7 @@ struct ImportOptions: Equatable {
     var moves: [Int: Int] = [:]
     private var pairs: [String] = []
     var passwordFile: String?
-    private var sentinelPasswordFile: String?
+    var sentinelPasswordFile: String?
     var caFile: String?
     private var certificateFile: String?
     private var keyFile: String?
@@ -92,7 +92,7 @@ struct ImportOptions: Equatable {
     private func checkCombination() throws(UsageError) {
         let exclusive: [[(name: String, isSet: Bool)]] = [
             [("-follow", follows), ("-dry-run", isDryRun), ("-verify", verifies)], [("-follow", follows), ("-scan", scans)],
-            [("-follow", follows), ("-merge", merges)], [("-flush", flushes), ("-merge", merges), ("-verify", verifies)],
+            [("-flush", flushes), ("-merge", merges), ("-verify", verifies)],
             [("-users", importsUsers), ("-verify", verifies)], [("-settings", importsSettings), ("-verify", verifies)],
         ]
         for case let names in exclusive.map({ $0.filter(\.isSet).map(\.name) }) where names.count > 1 {

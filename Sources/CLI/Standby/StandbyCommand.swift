@@ -16,45 +16,54 @@ final class StandbyCommand {
     private let source: RingPlace
     private let printer: Printer
     private lazy var configuration: StandbyConfiguration = StandbyConfiguration(of: ring, printer: printer)
+    /// The source's users at the last `checkProtection`.
+    private var checkedUsers: [SavedUser]?
     private var isFollowing: Bool = false
 
-    init(_ options: StandbyOptions, at place: RingPlace, printer: Printer, findSource: () throws(CLIError) -> RingPlace)
-        throws(CLIError)
-    {
-        (self.options, ring, self.printer) = (options, try StandbyRing(place), printer)
-        do throws(CLIError) {
-            let found: RingPlace = try findSource()
-            guard place.id != found.id else { throw .refused("that is the same ring: name the standby with -server") }
-            // These refuse a ring or a user that cannot take part, before anything is changed.
-            try found.checkCanBeFollowed()
-            _ = try FeedClient(found).start()
-            source = found
-        } catch {
-            if try ring.finishAbandonedBatch() { printer.line("the standby has finished its last batch, and serves reads") }
-            throw error
-        }
+    init(_ options: StandbyOptions, at place: RingPlace, from source: RingPlace, printer: Printer) throws(CLIError) {
+        (self.options, ring, self.source, self.printer) = (options, try StandbyRing(place), source, printer)
+        guard place.id != source.id else { throw .refused("that is the same ring: name the standby with -server") }
+        // These refuse a ring or a user that cannot take part, before anything is changed.
+        try source.checkCanBeFollowed()
+        _ = try FeedClient(source).start()
+        try checkProtection()
     }
 
     func run() throws(CLIError) -> ExitCode {
-        var progress: FeedProgress? = try prepare()
-        do throws(CLIError) {
-            try adopt(FollowedConfiguration(from: ConfigurationClient(source)))
-            let watcher: SourceWatcher = try SourceWatcher(source)
-            return try Interruption.watch { () throws(CLIError) in
-                while !Interruption.isRequested {
-                    // No part of a change is applied while the rest could still be lost with the source.
-                    let queue: FeedQueue = try FeedQueue(awaitsPoints: true)
-                    try follow(FeedTap(of: source, from: progress.take(), filter: .ofStandby, into: queue), watcher)
-                    if !Interruption.isRequested {
-                        printer.error("the standby's data does not fit the changes, so it is copied again")
-                    }
+        try Interruption.watch { () throws(CLIError) in
+            while true {
+                let progress: FeedProgress? = try prepare()
+                do throws(CLIError) {
+                    try follow(from: progress)
+                    return .ok
+                } catch {
+                    guard let state = overtakingState() else { throw error }
+                    // Otherwise the ring has finished a batch by itself, while this process stood still.
+                    guard state.phase == .promoted else { continue }
+                    printer.line("the standby has been promoted")
+                    return .ok
                 }
-                return .ok
             }
-        } catch {
-            guard wasPromoted() else { throw error }
-            printer.line("the standby has been promoted")
-            return .ok
+        }
+    }
+
+    /// Invariant: the standby gets no data that the source keeps from clients without a login, while it would show that to them.
+    private func checkProtection() throws(CLIError) {
+        guard try ring.place.isReadableByAnyone(), try !source.isReadableByAnyone() else { return }
+        throw .refused(
+            "the source is protected, but anybody may read the standby: run torc -server \(ring.place.servers[0]) CONFIG SET requirepass PASSWORD, "
+                + "and log in there with -password-file")
+    }
+
+    private func follow(from start: FeedProgress?) throws(CLIError) {
+        var progress: FeedProgress? = start
+        try adopt(FollowedConfiguration(from: ConfigurationClient(source)))
+        let watcher: SourceWatcher = try SourceWatcher(source)
+        while !Interruption.isRequested {
+            // No part of a change is applied while the rest could still be lost with the source.
+            let queue: FeedQueue = try FeedQueue(awaitsPoints: true)
+            try follow(FeedTap(of: source, from: progress.take(), filter: .ofStandby, into: queue), watcher)
+            if !Interruption.isRequested { printer.error("the standby's data does not fit the changes, so it is copied again") }
         }
     }
 
@@ -64,7 +73,7 @@ final class StandbyCommand {
         if let state = ring.state, state.source == source.id, state.phase != .promoted, try ring.mode() == .yes {
             try ring.takeOver()
             guard let state = ring.state, state.phase != .copying else { return nil }
-            return BackupReader.decode(state.progress)
+            return FeedProgress(stored: state.progress)
         }
         let keys: KeyWriter = KeyWriter(ring.place)
         for database in options.flushes ? [] : [.zero] + Database.others {
@@ -81,15 +90,15 @@ final class StandbyCommand {
 
     private static var newMask: PageMask { PageMask(high: .random(in: 0...UInt64.max), low: .random(in: 0...UInt32.max)) }
 
-    /// A promotion shuts this process out a moment before it ends.
-    private func wasPromoted() -> Bool {
+    /// The state of whoever has shut this process out, if anybody has. A promotion does that a moment before it ends.
+    private func overtakingState() -> StandbyState? {
         let serial: UInt64? = ring.state?.serial
         for _ in 0..<25 {
-            guard (try? ring.reload()) != nil, let state = ring.state, state.serial != serial else { return false }
-            if state.phase == .promoted { return true }
+            guard (try? ring.reload()) != nil, let state = ring.state, state.serial != serial else { return nil }
+            if state.phase == .promoted || state.writer == StandbyState.ringWriter { return state }
             usleep(200_000)
         }
-        return false
+        return nil
     }
 
     /// Returns if the user interrupts, or the standby's data does not fit.
@@ -121,6 +130,13 @@ final class StandbyCommand {
 
     private func adopt(_ latest: FollowedConfiguration) throws(CLIError) {
         let copied: [UInt64] = configuration.copy(latest)
+        // Without the list of users, only a new probe shows that the source has been protected since.
+        if case let users = try? latest.users.get(), users == nil || users != checkedUsers {
+            do throws(CLIError) {
+                try checkProtection()
+                checkedUsers = users
+            } catch { if !error.isPassing { throw error } }
+        }
         if copied != ring.state?.copiedLogins { try ring.update { $0.copiedLogins = copied } }
     }
 
@@ -144,7 +160,7 @@ final class StandbyCommand {
             let file: BackupFile = try BackupFile.temporary()
             var copy: RingCopy = RingCopy(of: source, with: RingConfiguration(), bytesPerSecond: options.bytesPerSecond)
             copy.isCancelled = { Interruption.isRequested }
-            guard let end = try tap.skip(toCut: copy.write(to: file).cut.milliseconds) else { return nil }
+            guard let end = try tap.skip(toCut: copy.write(to: file).cut) else { return nil }
             guard let point = end.point else { continue }
             try load(BackupChain(files: [file]))
             return FeedChunk(

@@ -52,7 +52,7 @@ struct StandbyOptions: Equatable {
     }
 
     /// Logs in as `client` does, except where a flag says otherwise.
-    func source(like client: TorcClient, _ timeout: Duration) throws(CLIError) -> RingPlace {
+    func source(like client: TorcClient, _ usualPasswordFile: String?, _ timeout: Duration) throws(CLIError) -> RingPlace {
         var login: ClientOptions = client.options
         let source: TorcClient
         do throws(TorcError) {
@@ -63,6 +63,8 @@ struct StandbyOptions: Equatable {
             }
             source = try TorcClient(servers: servers, options: login)
         } catch { throw CLIError(error) }
-        return try RingPlace(client: source, servers: servers.compactMap { NodeAddress($0) }, timeout: timeout)
+        return try RingPlace(
+            client: source, passwordFile: passwordFile ?? usualPasswordFile, servers: servers.compactMap { NodeAddress($0) },
+            timeout: timeout)
     }
 }

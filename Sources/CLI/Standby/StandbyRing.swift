@@ -1,4 +1,3 @@
-import Glibc
 import TorcBase
 import TorcModel
 import TorcProtocol
@@ -10,11 +9,8 @@ import TorcProtocol
 /// - After a request with an unknown outcome the serial is raised, which keeps that request from taking effect later.
 /// - Only the request that reaches a consistent state releases the standby's readers.
 final class StandbyRing {
-    private static let requestBytes: Int = 4 << 20
     private static let storedBytesMax: Int = Limits.valueBytesMax - (1 << 20)
     private static let troubleMax: Duration = .seconds(60)
-    /// A follower that is not in the middle of a step writes the state at least once a second.
-    private static let abandonedAfterSeconds: UInt32 = 3
 
     let place: RingPlace
     let configuration: ConfigurationClient
@@ -22,6 +18,7 @@ final class StandbyRing {
     private let writer: UInt64 = .random(in: 1...UInt64.max)
     /// False if no shard keeps its readers waiting.
     private var mayHoldReaders: Bool = true
+    private var storedAt: ContinuousClock.Instant = .now
     /// As last read or written.
     private(set) var state: StandbyState?
 
@@ -50,7 +47,7 @@ final class StandbyRing {
         body.write(new)
         body.writeRaw(batch)
         _ = try request("POST", HTTPStandbyRequest.statePath, body.bytes)
-        state = new
+        (state, storedAt) = (new, .now)
     }
 
     /// Shuts out the process that has written so far, and finishes its batch. If the data does not fit that, the phase becomes `copying`.
@@ -65,26 +62,9 @@ final class StandbyRing {
             }
         }
         guard let state, state.stepsDone < state.stepCount, state.phase != .copying else { return }
-        var reader: ByteReader = ByteReader(BackupBlock(try request("GET", HTTPStandbyRequest.batchPath))?.plain ?? [])
-        guard var steps: [MirrorWrite] = try? reader.readArray(elementBytesMin: 33), steps.count == state.stepCount else {
-            return try update { $0.phase = .copying }
-        }
-        steps[Int(state.stepsDone)].kind = .repeatedChanges
-        _ = try finish(steps, releasing: state.phase != .partial)
-    }
-
-    /// Releases the readers that a dead follower has left waiting. It leaves a running follower alone.
-    /// - Returns: false if there was no such batch.
-    func finishAbandonedBatch() throws(CLIError) -> Bool {
-        guard let known = state, known.stepsDone < known.stepCount, [.consistent, .final].contains(known.phase),
-            try mode() == .yes
-        else { return false }
-        sleep(Self.abandonedAfterSeconds)
-        try reload()
-        guard state?.serial == known.serial else { return false }
-        try takeOver()
-        try update { ($0.stepCount, $0.stepsDone) = (0, 0) }
-        return state?.phase != .copying
+        let batch: [UInt8] = BackupBlock(try request("GET", HTTPStandbyRequest.batchPath))?.plain ?? []
+        guard let steps = state.remainingSteps(in: batch) else { return try update { $0.phase = .copying } }
+        if try finish(steps, releasing: state.phase != .partial) { try update { ($0.stepCount, $0.stepsDone) = (0, 0) } }
     }
 
     /// - Parameter next: the state once the steps are taken.
@@ -107,13 +87,14 @@ final class StandbyRing {
     }
 
     /// The next state that is stored says that the last step is done.
+    /// - Parameter steps: those from `StandbyState.stepsDone` on.
     private func finish(_ steps: [MirrorWrite], releasing releases: Bool) throws(CLIError) -> Bool {
-        for index in steps.indices.dropFirst(Int(state?.stepsDone ?? 0)) {
+        for index in steps.indices {
             guard try send(steps[index], releasing: releases && index + 1 == steps.count) else {
                 try update { $0.phase = .copying }
                 return false
             }
-            if index + 1 < steps.count { try update { $0.stepsDone = UInt32(index + 1) } }
+            if index + 1 < steps.count { try update { $0.stepsDone += 1 } }
         }
         return true
     }
@@ -128,19 +109,15 @@ final class StandbyRing {
     /// - Parameter releases: true if readers may see the state after it.
     /// - Returns: false if a patch does not fit.
     func send(_ whole: MirrorWrite, releasing releases: Bool = false) throws(CLIError) -> Bool {
-        var rest: ArraySlice<MirrorChange> = whole.changes[...]
-        repeat {
-            var (request, bytes): (MirrorWrite, Int) = (whole, 0)
-            request.changes = []
-            while let change = rest.first, bytes == 0 || bytes + change.size <= Self.requestBytes {
-                request.changes.append(rest.removeFirst())
-                bytes += change.size
-            }
+        var rest: ArraySlice<MirrorWrite> = whole.requests()[...]
+        while var request = rest.popFirst() {
+            // The ring would take a long step for an abandoned one.
+            if .now - storedAt > StandbyState.abandonedAfter / 5 { try update { _ in } }
             request.part = !releases || !rest.isEmpty ? .leading : mayHoldReaders ? .last : .whole
             mayHoldReaders = true
             guard try send(&request) else { return false }
             mayHoldReaders = request.part == .leading
-        } while !rest.isEmpty
+        }
         return true
     }
 

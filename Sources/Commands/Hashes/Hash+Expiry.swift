@@ -16,9 +16,9 @@ extension Hash {
     /// The leader's own removal stops after changes of this size.
     private static var sweptBytesMax: Int { 256 << 10 }
 
-    private var byField: Members { Members(tree: head.tree(1), order: .hashed) }
+    var byField: Members { Members(tree: head.tree(1), order: .hashed) }
     private var byTime: Tree { head.tree(2) }
-    @inline(__always) private var hasExpiringFields: Bool { head.entry.bytes[0] & CollectionHead.expiringFieldsBit != 0 }
+    @inline(__always) var hasExpiringFields: Bool { head.entry.bytes[0] & CollectionHead.expiringFieldsBit != 0 }
 
     // MARK: Reading
 

@@ -1,5 +1,5 @@
 /// Of a message that is pending: to whom and when it was last given, and how often.
-struct Delivery {
+struct Delivery: Equatable {
     var consumer: UInt64
     var time: UInt64
     var count = 1

@@ -1,7 +1,7 @@
 import TorcRedis
 
 /// What names a message, and orders it in its stream.
-struct StreamID: Comparable {
+struct StreamID: Comparable, Hashable {
     static var zero: StreamID { StreamID(0, 0) }
     static var max: StreamID { StreamID(.max, .max) }
 

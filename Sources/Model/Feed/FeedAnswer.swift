@@ -14,7 +14,7 @@ package enum FeedAnswer: Equatable, Sendable {
     case entries([LogEntry])
     /// The log ends there.
     case junction(Junction)
-    /// The node is past that position, and has not kept what follows it.
+    /// The node is past that position, and has not kept what follows it. Or the position is not in the ring's history.
     case lost
     /// The node has no copy of the shard, or is behind the position.
     case unknown

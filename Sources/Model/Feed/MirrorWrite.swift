@@ -30,6 +30,19 @@ package struct MirrorWrite: Equatable, Sendable {
     package var changes: [MirrorChange] = []
 
     package init(_ kind: Kind, mask: PageMask) { (self.kind, self.mask) = (kind, mask) }
+
+    /// The same changes in one or more requests of moderate size.
+    package func requests(bytesMax: Int = 4 << 20) -> [MirrorWrite] {
+        var empty: MirrorWrite = self
+        empty.changes = []
+        var (requests, bytes): ([MirrorWrite], Int) = ([empty], 0)
+        for change in changes {
+            if bytes > 0, bytes + change.size > bytesMax { (requests, bytes) = (requests + [empty], 0) }
+            requests[requests.count - 1].changes.append(change)
+            bytes += change.size
+        }
+        return requests
+    }
 }
 
 extension MirrorWrite: WireFormat {

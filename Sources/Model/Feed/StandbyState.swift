@@ -17,6 +17,11 @@ package struct StandbyState: Equatable, Sendable {
         case promoted = 5
     }
 
+    /// The `writer` of a state that a node has written.
+    package static let ringWriter: UInt64 = 0
+    /// The ring finishes a batch by itself once the serial has stood still for this long.
+    package static let abandonedAfter: Duration = .seconds(5)
+
     package var serial: UInt64 = 0
     /// A random number of the process that wrote it, which lets that process recognize its own write.
     package var writer: UInt64 = 0
@@ -39,6 +44,16 @@ package struct StandbyState: Equatable, Sendable {
         var reader: ByteReader = ByteReader(bytes)
         guard let state: StandbyState = try? reader.read() else { return nil }
         self = state
+    }
+
+    /// The steps that whoever takes over has to take. Nil if the stored batch is not the one of this state.
+    package func remainingSteps(in batch: [UInt8]) -> [MirrorWrite]? {
+        var reader: ByteReader = ByteReader(batch)
+        guard var steps: [MirrorWrite] = try? reader.readArray(elementBytesMin: 33), steps.count == stepCount,
+            stepsDone < stepCount
+        else { return nil }
+        steps[Int(stepsDone)].kind = .repeatedChanges
+        return Array(steps[Int(stepsDone)...])
     }
 }
 

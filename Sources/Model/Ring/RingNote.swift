@@ -2,7 +2,8 @@
 ///
 /// The names are on disk: do not change them.
 package enum RingNote: String, Sendable {
-    /// The time of the latest backup, and of the archive's latest restorable state, in decimal milliseconds.
+    /// The time of the latest backup, and of the archive's latest restorable state, in decimal milliseconds. If the archive has gaps, a
+    /// space and their number follow.
     case backup, archive
     /// A `StandbyState`, and the batch that belongs to it.
     case standby, batch

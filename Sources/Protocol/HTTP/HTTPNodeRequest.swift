@@ -26,8 +26,10 @@ package enum HTTPNodeRequest: Equatable, Sendable {
     case entries(EntryRun, slot: Slot? = nil)
     /// The same for collections that have pages.
     case pages(HTTPPagesRequest)
-    /// Says that a backup or the archive holds the ring as it was at that time.
-    case note(RingNote, Timestamp)
+    /// Says that a backup or the archive holds the ring as it was at that time, and how many gaps the archive has.
+    case note(RingNote, Timestamp, gaps: Int = 0)
+    /// The histories that the shards belong to.
+    case lineages
     /// Reads the change feed.
     case feed(FeedRequest)
     case standby(HTTPStandbyRequest)
@@ -35,6 +37,7 @@ package enum HTTPNodeRequest: Equatable, Sendable {
 
     package static let entriesPath = "/cluster/entries"
     package static let feedPath: String = "/cluster/feed"
+    package static let lineagesPath: String = "/cluster/lineages"
     package static let backupsPath: String = "/cluster/backups"
 
     /// True if it keeps the nodes working after the request, which the page of another site must not cause.
@@ -44,7 +47,7 @@ package enum HTTPNodeRequest: Equatable, Sendable {
         switch self {
         case .admin(.repair), .entries, .pages, .note, .standby: true
         case .admin(let operation): operation.effect == .write
-        case .life, .health, .status, .metrics, .ring, .events, .insight, .explain, .slots, .cut, .feed: false
+        case .life, .health, .status, .metrics, .ring, .events, .insight, .explain, .slots, .cut, .feed, .lineages: false
         }
     }
 }
@@ -73,6 +76,7 @@ extension HTTPNodeRequest {
         case HTTPPagesRequest.path, HTTPPagesRequest.idsPath:
             try message.mustPost()
             self = .pages(try HTTPPagesRequest(message, path: path, target))
+        case Self.lineagesPath: self = try Self.reading(.lineages, message, target)
         case Self.feedPath:
             try message.mustPost()
             var reader: ByteReader = ByteReader(message.body)
@@ -82,10 +86,11 @@ extension HTTPNodeRequest {
             self = .feed(request)
         case Self.backupsPath:
             try message.mustPost()
-            let query: HTTPQuery = try HTTPQuery(target, known: ["time_ms", "archive"])
+            let query: HTTPQuery = try HTTPQuery(target, known: ["time_ms", "archive", "gaps"])
             let time: UInt64 = try query.integer("time_ms", or: 0)
             guard time > 0 else { throw HTTPFault(.badRequest, "time_ms must be the backup's time, in milliseconds since 1970") }
-            self = .note(try query.flag("archive") ? .archive : .backup, Timestamp(milliseconds: time))
+            let gaps: UInt16 = try query.integer("gaps", or: 0)
+            self = .note(try query.flag("archive") ? .archive : .backup, Timestamp(milliseconds: time), gaps: Int(gaps))
         case _ where path.hasPrefix(HTTPStandbyRequest.statePath):
             guard let request = try HTTPStandbyRequest(message, path: path) else { return nil }
             self = .standby(request)

@@ -60,7 +60,7 @@ package enum Demand: Equatable, Sendable {
         case .insight(.slowCommands): [.status, Demand("slowlog", Array("get".utf8))]
         case .insight(.hotKeys), .insight(.largestKeys): [.status, Demand("scan")]
         case .explain(let key, let database): all(in: database) + [.status, Demand("get", key)]
-        case .slots, .cut, .note: [.backup] + ofAllDatabases
+        case .slots, .cut, .note, .lineages: [.backup] + ofAllDatabases
         case .feed: [Demand("sync")] + ofSnapshot
         case .standby: [.administration, .mirroring] + ofSnapshot
         case .entries, .pages: [.restoration] + ofAllDatabases

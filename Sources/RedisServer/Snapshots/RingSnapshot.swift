@@ -105,7 +105,8 @@ final class RingSnapshot {
     private func convertPages() {
         let open: Int? = pages.firstIndex { !$0.isLast }
         let (batch, time): ([SlotPiece], Timestamp) = (
-            Array(open.map { pages[...$0] } ?? pages), Timestamp(milliseconds: cut ?? 0)
+            Array(open.map { pages[...$0] } ?? pages),
+            min(Timestamp(milliseconds: cut ?? 0), redis.ring?.time ?? Timestamp(milliseconds: 0))
         )
         convert({ spool throws(CLIError) in for page in batch { try spool.add(page, at: time) } }) { [self] in
             guard let open else { return readFirstPages() }

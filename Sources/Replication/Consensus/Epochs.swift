@@ -37,6 +37,7 @@ package final class Epochs: ReplicationPart {
         replica.bases.add(
             configuration.base, of: configuration.epoch, after: configuration.parts.isEmpty ? configuration.predecessor : 0)
         replica.forgetSuccession()
+        if configuration.repair?.source != nil { replica.chosenAt = configuration.base }
         if has(.loseRequestIDs) { replica.requests = nil }
         replica.floor = .zero
         let isSurplus = replica.holding != .nothing && !configuration.members.contains(me)

@@ -73,6 +73,7 @@ package final class Integrity: ReplicationPart {
     func chooseCopy(of source: Member, for replica: Replica) {
         guard replica.isMember(me), replica.isMember(source), replica.isHeld else { return }
         mark(replica, isCorrupt: false, isDisputed: false, source: nil)
+        replica.chosenAt = replica.log.position
         guard source == me else {
             markCorrupt(replica, "has digest \(replica.tally.digest); an operator takes the copy of \(source.node)")
             return mark(replica, isCorrupt: true, isDisputed: false, source: source)

@@ -41,8 +41,11 @@ struct Backlog {
 
     /// Removes the oldest runs until the rest fit into `bytesMax`.
     /// - Parameter remove: gets the last entry of each run, which may have been trimmed already.
-    mutating func shrink(remove: (ShardID, Version) -> Void) {
-        while bytes > bytesMax, head < runs.count {
+    mutating func shrink(remove: (ShardID, Version) -> Void) { shrink(to: bytesMax, while: { _, _ in true }, remove: remove) }
+
+    /// The same down to `target`, but it stops at a run whose last entry is not `isDispensable`.
+    mutating func shrink(to target: Int, while isDispensable: (ShardID, Version) -> Bool, remove: (ShardID, Version) -> Void) {
+        while bytes > target, head < runs.count, isDispensable(runs[head].shard, runs[head].version) {
             let oldest = runs[head]
             head += 1
             bytes -= oldest.size

@@ -135,6 +135,8 @@ package final class Replica {
     private(set) var isScrubbing: Bool = false
     /// The only member to repair from, if the operator has chosen one.
     var repairSource: Member?
+    /// The position at which an operator has last chosen a copy as the right one. The table may differ from the log up to there.
+    package internal(set) var chosenAt: Version?
     var repairAttempts: Int = 0
 
     // The operator's order to continue without a lost majority.

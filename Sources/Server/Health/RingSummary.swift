@@ -5,6 +5,7 @@ import TorcModel
 /// The first line of STATUS: what has happened, what users notice, and what to do.
 struct RingSummary {
     static let shedFigure: String = "requests_shed"
+    static let heldFigure: String = "standby_held"
     static let brokenLinksFigure: String = "broken_links"
 
     /// Without read replicas, which the ring does not depend on.
@@ -75,6 +76,9 @@ struct RingSummary {
         if let overloaded = Self.subject(nodes(reporting: Self.shedFigure)) {
             sentences.append("\(overloaded) overloaded, so some requests are refused.")
         }
+        if !nodes(reporting: Self.heldFigure).isEmpty {
+            sentences.append("This standby has only a part of a copy or of a change, so reads are refused.")
+        }
         if sentences.isEmpty { sentences.append("All keys are served.") }
         // The failure of a relay would count twice.
         guard !absent.isEmpty || nodes(reporting: Self.brokenLinksFigure).isEmpty else {
@@ -96,6 +100,7 @@ struct RingSummary {
         if needsRepair { return "Disks were lost, or copies differ: run torc REPAIR to see what can be done." }
         if let (node, why) = degraded.first { return "Check the \(why.suspects) of \(node)." }
         if !absent.isEmpty { return "Start \(absent.count == 1 ? "it" : "them"), or check the network." }
+        if !nodes(reporting: Self.heldFigure).isEmpty { return "Check that torc STANDBY runs." }
         return fullNodes.isEmpty ? nil : "Free some space, or delete keys."
     }
 

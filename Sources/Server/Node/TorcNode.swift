@@ -42,6 +42,7 @@ final class TorcNode {
     private(set) lazy var ringNode = makeRingNode()
     private(set) lazy var links = Links(loop: loop, book: book, trust: trust, owner: self)
     private(set) lazy var acceptor = makeAcceptor()
+    private lazy var standbyFinisher: StandbyFinisher = StandbyFinisher(in: self, on: loop)
     private(set) lazy var notes: RingNotes = RingNotes(ringNode)
     private(set) lazy var insights: Insights = Insights(self)
     private(set) lazy var topology: SentinelTopology = SentinelTopology(
@@ -224,6 +225,9 @@ final class TorcNode {
         followIsolation()
         secretDesk.onTick()
         automaticSecret.onTick()
+        if ringParameters.standby == .yes, configuration(of: RingNote.slot)?.primary.node == ownID {
+            standbyFinisher.onTick(now: now)
+        }
         activity.onTick(now: now) { activityCounters }
         trust.certificates?.onTick()
         largePages.look(loop) { (store as? any MeasuredStore)?.ownMemory ?? [] }

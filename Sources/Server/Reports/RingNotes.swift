@@ -10,6 +10,8 @@ final class RingNotes {
     struct Report {
         var backupAge: Duration?
         var archiveAge: Duration?
+        /// Nil unless an archive has reported.
+        var archiveGaps: UInt64?
         /// Nil unless the ring is a standby that has been given a source.
         var standby: (source: String, lag: Duration?)?
     }
@@ -39,8 +41,12 @@ final class RingNotes {
 
     func report(at now: Timestamp) -> Report {
         func age(of time: UInt64) -> Duration { .milliseconds(now.milliseconds.less(time)) }
-        func age(of note: RingNote) -> Duration? { values[note].flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }.map(age) }
-        var report: Report = Report(backupAge: age(of: .backup), archiveAge: age(of: .archive))
+        func numbers(of note: RingNote) -> [UInt64] {
+            String(decoding: values[note] ?? [], as: UTF8.self).split(separator: " ").compactMap { UInt64($0) }
+        }
+        let archive: [UInt64] = numbers(of: .archive)
+        var report: Report = Report(backupAge: numbers(of: .backup).first.map(age), archiveAge: archive.first.map(age))
+        if !archive.isEmpty { report.archiveGaps = archive.dropFirst().first ?? 0 }
         if node.service.parameters.standby == .yes, let state = values[.standby].flatMap(StandbyState.init),
             state.phase != .promoted
         {
@@ -51,9 +57,17 @@ final class RingNotes {
 }
 
 extension RingNotes.Report {
+    /// An archive that has not reported for a week has been ended on purpose.
+    var warning: String? {
+        guard let archiveGaps, archiveGaps > 0, archiveAge ?? .zero < .seconds(7 * 86_400) else { return nil }
+        return
+            "the archive has \(archiveGaps == 1 ? "a gap" : "\(archiveGaps) gaps"): torc VERIFY lists the times that it can restore"
+    }
+
     func write(to object: inout JSONObject) {
         if let backupAge { object.add("backup_age_s", Int(clamping: backupAge.components.seconds)) }
         if let archiveAge { object.add("archive_age_s", Int(clamping: archiveAge.components.seconds)) }
+        if let archiveGaps { object.add("archive_gaps", Int(clamping: archiveGaps)) }
         guard let standby else { return }
         object.add("standby_of", standby.source)
         if let lag = standby.lag { object.add("standby_lag_ms", Int(clamping: lag.wholeMilliseconds)) }
@@ -66,6 +80,12 @@ extension RingNotes.Report {
         }
         add("torc_backup_age_seconds", "The age of the latest complete backup.", backupAge)
         add("torc_archive_age_seconds", "The age of the latest state that the archive can restore.", archiveAge)
+        let gapsHelp: String = "The spans of time that the archive cannot restore."
+        if let archiveGaps {
+            text.add("torc_archive_gaps", .gauge, gapsHelp, archiveGaps)
+        } else {
+            add("torc_archive_gaps", gapsHelp, nil)
+        }
         add("torc_standby_lag_seconds", "The age of the source's state that this standby has.", standby?.lag)
     }
 }

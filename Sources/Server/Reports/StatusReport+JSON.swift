@@ -20,7 +20,7 @@ extension StatusReport {
             object.add("what", waiting.item.what)
             object.add("waiting_for", waiting.item.waitingFor)
         }
-        let ringWarnings: [String] = [redundancy.warning, machineWarning].compactMap(\.self)
+        let ringWarnings: [String] = [redundancy.warning, machineWarning, protection.warning].compactMap(\.self)
         let warnings: [(node: String, item: String)] = ringWarnings.map { ("", $0) } + itemsOfAllNodes(\.notes.warnings)
         text.addObjects("warnings", warnings) { warning, object in
             object.add("node", warning.node)

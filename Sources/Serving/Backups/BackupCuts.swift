@@ -15,6 +15,8 @@ final class BackupCuts: ServingPart {
 
     private var areMarksRead: Bool { cuts.isAnyOpen || isFollowed }
 
+    private(set) lazy var lineages: Lineages = attached(Lineages(replicator))
+
     var snapshotBytes: Int { cuts.bytes }
 
     override init(_ replicator: Replicator) {
@@ -50,7 +52,7 @@ final class BackupCuts: ServingPart {
     /// Records the cut that a backup reads at. Peers learn of it before they confirm the read, so the slot's next leader knows it
     /// too.
     func note(_ cut: Cut) {
-        guard cut.number <= max(cuts.latest, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
+        guard cut.number <= max(cuts.latest &+ 1, wallTime.milliseconds + Self.cutLeadMillisecondsMax) else { return }
         let isNews: Bool = cuts.note(cut, now: now)
         // A lease would confirm the read before any peer has heard.
         if isNews, confirmations.usesLeases { for node in replicator.connectedPeers { confirmations.wantAnswer(from: node) } }
@@ -104,14 +106,15 @@ final class BackupCuts: ServingPart {
         let isAmidLocks: Bool = hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
         var stored: CutMark = CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks)
         stored.isAmidFlush = replica.isPartial && keyspace.latestFlush(of: .zero, in: slot) != nil
-        draft.put(name, in: slot, stored.write)
+        lineages.put(stored, in: draft, replica)
     }
 
     /// The shard's mark after all writes in the log.
-    func latestMark(of replica: Replica) -> UInt64 {
-        keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }?.number
-            ?? 0
+    func mark(of replica: Replica) -> CutMark? {
+        keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }
     }
+
+    func latestMark(of replica: Replica) -> UInt64 { mark(of: replica)?.number ?? 0 }
 
     /// Whether some effects in the shard are prepared, staged or written ahead, and not yet applied.
     ///
@@ -153,14 +156,14 @@ final class BackupCuts: ServingPart {
     func passMarks(of replicas: [Replica], to firstSlots: [Slot]) {
         let (marks, replica): ([UInt64], Replica) = (replicas.map(latestMark), replicas[0])
         let open: [UInt64] = firstSlots.count > 1 ? cuts.known.filter { !$0.cut.isClosed }.map(\.cut.number) : []
-        guard let highest = (marks + open).max(), !has(.reshapeWithoutCutMarks),
-            highest > marks[0] || highest > 0 && firstSlots.count > 1,
-            let version = replica.nextVersion
+        guard let highest = (marks + open).max(), !has(.reshapeWithoutCutMarks), highest > 0, let version = replica.nextVersion
         else { return }
+        var passed: CutMark = CutMark(number: highest, forbidsSnapshot: true)
+        passed.lineage = mark(of: replica)?.lineage ?? Lineage()
+        lineages.advance(&passed, to: version, in: replica)
+        passed.lineage.include(replicas.dropFirst().compactMap { mark(of: $0)?.lineage })
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
-        for slot in firstSlots {
-            draft.put(CutMark.name(in: slot), in: slot, CutMark(number: highest, forbidsSnapshot: true).write)
-        }
+        for slot in firstSlots { draft.put(CutMark.name(in: slot), in: slot, passed.write) }
         propose(draft, in: replica)
     }
 

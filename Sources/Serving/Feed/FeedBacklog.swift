@@ -100,6 +100,9 @@ final class FeedBacklog {
         if latest[block.log.shard.index] === block { latest[block.log.shard.index] = nil }
     }
 
+    /// When the shard's latest block began, which is at most `blockSpan` before its latest entry.
+    func lastGrowth(of shard: ShardID) -> Instant? { latest[shard.index]?.since }
+
     func junction(at position: FeedPosition) -> FeedAnswer.Junction? {
         junctions.last { $0.junction.ends.contains(position) }?.junction
     }

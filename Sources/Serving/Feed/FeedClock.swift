@@ -54,7 +54,7 @@ final class FeedClock: ServingPart {
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
         let isFinal: Bool =
             service.parameters.standby == .frozen && longCommands.commands(in: replica).allSatisfy { !$0.procedure.isWrite }
-        draft.put(CutMark.name(in: replica.firstSlot), in: replica.firstSlot, CutMark(number: number, isFinal: isFinal).write)
+        backupCuts.lineages.put(CutMark(number: number, isFinal: isFinal), in: draft, replica)
         propose(draft, in: replica)
     }
 }

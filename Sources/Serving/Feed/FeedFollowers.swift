@@ -48,6 +48,9 @@ struct FeedFollowers {
         followers.removeAll { now.since($0.heardAt) > span && $0.lacks(entry) }
     }
 
+    /// False while no follower is known, as after a restart.
+    func haveStored(_ entry: FeedPosition, now: Instant) -> Bool { !followers.isEmpty && !need(entry, now: now) }
+
     func need(_ entry: FeedPosition, now: Instant) -> Bool {
         now < unknownUntil || (trustsAny ? followers.allSatisfy { $0.lacks(entry) } : followers.contains { $0.lacks(entry) })
     }

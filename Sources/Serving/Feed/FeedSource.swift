@@ -7,6 +7,8 @@ import TorcWire
 /// applies, and hands them to whoever asks. It need not lead for that, since a committed entry never changes.
 package final class FeedSource: ServingPart {
     private static let replyBytesMax: Int = 2 << 20
+    /// A follower waits three times as long before it gives up a position, so a leader that has just been replaced causes no gap.
+    private static let commitPatience: Duration = .seconds(2)
     private static let bookmarkPeriod: Duration = .milliseconds(250)
 
     /// Nil while the ring has no follower.
@@ -25,6 +27,8 @@ package final class FeedSource: ServingPart {
 
     private var lease: Duration { service.settings.feedLease }
     var isFollowed: Bool { backlog != nil }
+    /// True in a standby while a shard that this node leads has only a part of a batch, and no more is coming.
+    package var isHeldUp: Bool { service.mirror.hold.refusesReads }
     package var backlogBytes: Int { backlog?.bytes ?? 0 }
 
     // MARK: Followers
@@ -62,9 +66,17 @@ package final class FeedSource: ServingPart {
         guard let replica = replicator.replicasBySlot[position.log.shard.index] else { return .unknown }
         if replica.feedLog.shape > position.log.shape { return .lost }
         guard replica.feedLog == position.log, replica.holding == .whole, replica.log.commit >= position.version else {
-            return .unknown
+            return isUndone(position, in: replica) ? .lost : .unknown
         }
         return replica.log.commit == position.version ? .entries([]) : .lost
+    }
+
+    /// A leader that still commits has every entry that was committed before. A position beyond its log is of another history.
+    private func isUndone(_ position: FeedPosition, in replica: Replica) -> Bool {
+        guard replica.leadership?.phase == .open, replica.log.commit.epoch == replica.epoch, !has(.awaitUndonePositions),
+            let since = backlog?.lastGrowth(of: replica.shard), now.since(since) < Self.commitPatience
+        else { return false }
+        return replica.feedLog != position.log || replica.log.position < position.version
     }
 
     // MARK: The lease
@@ -126,11 +138,18 @@ package final class FeedSource: ServingPart {
         guard let backlog else { return }
         guard now < max(followedUntil, resumedUntil) else { return self.backlog = nil }
         backlog.expire(olderThan: lease, now: now)
+        replicator.feedTail.release { shard, version in
+            has(.releaseUnstoredEntries)
+                || backlog.followers.haveStored(FeedPosition(in: replica(shard).feedLog, at: version), now: now)
+        }
         announceBookmarks(of: backlog)
         clock.onTick()
     }
 
-    func onResume(of replica: Replica) { if isFollowed { clock.mark(replica) } }
+    func onResume(of replica: Replica) {
+        if isFollowed { clock.mark(replica) }
+        backupCuts.lineages.renew(in: replica, isFollowed: isFollowed && service.parameters.standby != .yes)
+    }
 
     func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {
         guard let backlog, replica.holding == .whole else { return }

@@ -41,7 +41,9 @@ final class MirrorHold: ServingPart {
     /// follower's own state pass a hold.
     func concerns(_ request: ForwardedRequest, marksCut: Bool) -> Bool {
         if marksCut || request.operation.fetch?.isBrief == true { return !has(.cutHeldShards) }
-        func isKey(_ name: [UInt8]) -> Bool { !OwnEntry.isName(name) && Space(of: name, in: request.slot) != .scripts }
+        func isKey(_ name: [UInt8]) -> Bool {
+            !OwnEntry.isName(name) && ![.scripts, .cutMark].contains(Space(of: name, in: request.slot))
+        }
         return switch request.operation {
         case .get: isKey(request.key)
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): keys.contains(where: isKey)
@@ -54,6 +56,12 @@ final class MirrorHold: ServingPart {
     /// True if the shard is held, and the follower is getting on with its batch. Nobody waits for the end of a copy.
     func isAtWork(in replica: Replica) -> Bool {
         writtenAt[replica.shard].map { now.since($0) < Self.patience } == true && holds(replica)
+    }
+
+    /// True if a shard that this node leads refuses its readers.
+    var refusesReads: Bool {
+        service.parameters.standby == .yes
+            && replicator.configuredReplicas.contains { $0.leadership?.phase == .open && holds($0) && !isAtWork(in: $0) }
     }
 
     /// Adds the beginning or the end of the hold to the draft of that write.

@@ -27,10 +27,21 @@ struct SettingsPlan {
 
     static func imports(_ name: String) -> Bool { shared.contains { $0.key == name } }
 
+    /// For values that later releases of Redis have added.
+    private static func nearest(to text: String, of name: String) -> String {
+        switch name {
+        case "maxmemory-policy" where text.lowercased().hasSuffix("-lrm"): text.dropLast() + "u"
+        case "notify-keyspace-events": text.filter { !$0.isLetter || KeyEventClasses(letters: $0.utf8) != nil }
+        default: text
+        }
+    }
+
     /// - Parameter ring: its settings that differ from Torc's defaults.
     init(_ source: [String: String], ring: [SavedSetting]) {
         for (name, usual) in Self.shared {
-            guard let text = source[name], let key = Parameter.Key(name) else { continue }
+            guard let given = source[name], let key = Parameter.Key(name) else { continue }
+            let text: String = Self.nearest(to: given, of: name)
+            if text != given { notes.append("Torc has no \(name)=\(given); the nearest is \(name)=\(text)") }
             do throws(BadCommand) {
                 let value: String = try Parameter(key, text: text).valueText
                 let own: String = Parameter(key, key.defaultValue).valueText

@@ -15,25 +15,29 @@ struct ExportOptions: Equatable {
     var login: ImportOptions = ImportOptions()
     var follows: Bool = false
     var flushes: Bool = false
+    var merges: Bool = false
 
     /// - Returns: nil if the help is wanted.
     static func read(_ words: [[UInt8]]) throws(UsageError) -> ExportOptions? {
         let set: FlagSet<ExportOptions> = FlagSet(
             program: "torc EXPORT", summary: "writes the ring to an RDB file", operands: "FILE",
             flags: [
-                .value("for", "redis|valkey", \.dialect, .name, "which of them is to load hash fields that expire"),
+                .value("for", "redis|redis7|valkey", \.dialect, .name, "which server is to load the file"),
                 .value("rate", "BYTES", \.bytesPerSecond, .bytes, "in a second at most"),
                 .toggle("follow", \.follows, "FILE is the URL of a server, which is kept up to date"),
                 .toggle("flush", \.flushes, "first empties that server"),
+                .toggle("merge", \.merges, "keeps that server's other keys"),
                 .value("target-password-file", "FILE", \.login.passwordFile, .text, "has that server's password"),
+                .value("sentinel-password-file", "FILE", \.login.sentinelPasswordFile, .text, "has its Sentinels' password"),
                 .value("target-tls-ca", "FILE", \.login.caFile, .text, "the authorities to trust"),
             ])
         guard case (var options, let operands)? = try set.read(words, of: "EXPORT", into: ExportOptions()) else { return nil }
         guard operands.count == 1, !operands[0].isEmpty else { throw UsageError("EXPORT takes one file, or -; HELP EXPORT") }
         (options.path, options.target) = (operands[0], try SourceURL(operands[0]))
-        guard options.target != nil || !options.follows && !options.flushes else {
-            throw UsageError("-follow and -flush are for a running server: EXPORT redis://host:port -follow")
+        guard options.target != nil || !options.follows && !options.flushes && !options.merges else {
+            throw UsageError("-follow, -flush and -merge are for a running server: EXPORT redis://host:port -follow")
         }
+        guard !options.flushes || !options.merges else { throw UsageError("-flush and -merge do not go together; HELP EXPORT") }
         guard options.target?.database == nil else { throw UsageError("the URL takes no database; torc -database N exports one") }
         return options
     }
@@ -86,11 +90,12 @@ final class ExportCommand {
             Amount.count(spool.keyCount, "key")
             + (libraries.isEmpty ? "" : " and \(Amount.count(libraries.count, "library")) of functions")
         text += " in \(file.name) (\(Amount.bytes(size)))"
-        if spool.hasFieldExpiries {
-            text +=
-                options.dialect == .redis
-                ? "; hash fields expire, so it needs Redis 7.4 or later (or export -for valkey)"
-                : "; hash fields expire, so it needs Valkey 9 or later"
+        if spool.hasCompactStreams {
+            let release: String = options.dialect == .valkey ? "Valkey 9.1" : "Redis 8.8"
+            text += "; a stream has a value of a length that needs \(release) or later (or export -for redis7)"
+        } else if spool.hasFieldExpiries {
+            let release: String = options.dialect == .valkey ? "Valkey 9 or later" : "Redis 7.4 or later (or export -for valkey)"
+            text += "; hash fields expire, so it needs \(release)"
         }
         if spool.lastDatabase > 15 { text += "; start Redis with --databases \(spool.lastDatabase + 1)" }
         return TransferReport(
@@ -106,8 +111,8 @@ final class ExportCommand {
             [spool] piece throws(CLIError) in
             try spool.add(piece, at: time) { wanted.contains(Int($0.number)) }
         }
-        try reader.read { cutTime in
-            time = cutTime
+        try reader.read {
+            time = reader.time
             spool.begin(with: libraries)
         }
     }

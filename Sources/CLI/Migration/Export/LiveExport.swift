@@ -1,28 +1,24 @@
 import TorcFeed
 import TorcModel
-import TorcRDB
 import TorcUV
 
-/// EXPORT to a running Redis or Valkey, which `-follow` keeps up to date.
+/// EXPORT to a running Redis or Valkey, which `-follow` keeps up to date (docs/design/import.md#export).
 ///
-/// The feed has whole strings, but only the pages of collections. So a collection that has changed is read from the ring and sent
-/// whole, once for all its changes in a round.
+/// The ring is first read into a `RingImage`. The feed changes that image, and at consistent points the server gets what differs.
 ///
-/// Invariant: once the ring's writes have stopped and the feed has been applied, the server has the ring's keys.
+/// Invariants: the server is not changed before it has passed its checks. After each round it has the ring's keys at one moment.
 final class LiveExport {
-    private static let pipelineBytes: Int = 4 << 20
     private static let roundBytes: Int = 32 << 20
 
     private let place: RingPlace
     private let ring: RingServer
-    private let target: SourceServer
+    private let target: ExportTarget
     private let only: Database?
-    private let bytesPerSecond: Int
+    private let options: ExportOptions
     private let printer: Printer
-    private var pipelines: [Int: [RedisRequest]] = [:]
-    private var pipelinedBytes: Int = 0
-    /// The last change of each key in this round.
-    private var changes: [KeyName: FeedRecord] = [:]
+    /// Nil until the first copy.
+    private var image: RingImage?
+    private var scripts: [[UInt8]] = []
     private var haveFunctionsChanged: Bool = false
     private var announced: String = ""
 
@@ -31,93 +27,97 @@ final class LiveExport {
         guard let url = options.target else { return .usage }
         let loop: Loop = try Loop.make()
         defer { loop.close() }
-        let export: LiveExport = LiveExport(place, to: try SourceServer(url, options.login, on: loop), only, options, printer)
-        let occupied: [Int] = try export.target.keyCounts().map(\.database).filter(export.isWanted)
-        guard options.flushes || occupied.isEmpty else {
-            throw CLIError(
-                message: "\(export.target.name) has keys in database \(occupied[0]): -flush deletes them", code: .keyNotFound)
-        }
-        if !options.flushes, only == nil, try !export.target.libraries().isEmpty {
-            throw CLIError(message: "\(export.target.name) has functions: -flush deletes them", code: .keyNotFound)
-        }
+        let target: ExportTarget = try ExportTarget(SourceServer(url, options.login, on: loop))
+        let export: LiveExport = LiveExport(place, to: target, only, options, printer)
+        try export.checkIsEmpty()
         if options.follows { try Interruption.watch(during: export.follow) } else { _ = try export.copy() }
         return .ok
     }
 
-    private init(_ place: RingPlace, to target: SourceServer, _ only: Database?, _ options: ExportOptions, _ printer: Printer) {
-        (self.place, ring, self.target, self.only) = (place, RingServer(place, on: target.loop), target, only)
-        (bytesPerSecond, self.printer) = (options.bytesPerSecond, printer)
+    private init(_ place: RingPlace, to target: ExportTarget, _ only: Database?, _ options: ExportOptions, _ printer: Printer) {
+        (self.place, ring, self.target, self.only) = (place, RingServer(place, on: target.server.loop), target, only)
+        (self.options, self.printer) = (options, printer)
     }
 
-    private func isWanted(_ database: Int) -> Bool { only.map { $0.number == database } ?? true }
+    private func checkIsEmpty() throws(CLIError) {
+        guard !options.flushes, !options.merges else { return }
+        let occupied: Int? = try target.server.keyCounts().map(\.database).first { $0 == only.map { Int($0.number) } ?? $0 }
+        let hasFunctions: Bool = only == nil ? try !target.server.libraries().isEmpty : false
+        guard let content = occupied.map({ "keys in database \($0)" }) ?? (hasFunctions ? "functions" : nil) else { return }
+        throw CLIError(message: "\(target.name) has \(content): -flush deletes them, -merge keeps them", code: .keyNotFound)
+    }
 
     // MARK: The snapshot
 
     /// - Returns: the number of its cut.
     private func copy() throws(CLIError) -> UInt64 {
-        let image: SlotImage = try SlotImage()
-        var (cut, count, isEmptied): (Timestamp, Int, Bool) = (BackupCommand.now, 0, false)
-        func sendImage() throws(CLIError) {
-            if !exchange(&isEmptied, with: true) { try empty(only.map { Int($0.number) }) }
-            try image.forEachKey(at: cut, where: { isWanted(Int($0.number)) }) { key, database throws(CLIError) in
-                try send(Self.restoring(key), in: Int(database.number))
-                count += 1
-            }
+        let (new, reader): (RingImage, CutReader) = try read()
+        let libraries: [[UInt8]] = only == nil ? try ring.libraries() : []
+        let flush: RedisRequest? = options.flushes && image == nil ? RedisRequest(only == nil ? "FLUSHALL" : "FLUSHDB") : nil
+        try target.check(new, libraries: libraries, flush: flush)
+        // Libraries can be checked only by loading them, so they come before the flush.
+        if only == nil { try target.setLibraries(libraries, keepsOthers: options.merges) }
+        if let flush { _ = try target.server.ask(flush, in: Int(only?.number ?? 0)) }
+        try exchange(&image, with: new)?.forEachName { name throws(CLIError) in
+            if !new.has(name) { try target.send(RedisRequest("UNLINK", name.bytes), in: name.database) }
         }
-        let reader: CutReader = CutReader(of: place, bytesPerSecond: bytesPerSecond) { piece throws(CLIError) in
-            guard !Interruption.isRequested else {
-                throw .refused("interrupted: \(self.target.name) has only a part of the keys")
-            }
-            if piece.slot != image.slot { try sendImage() }
-            image.apply(piece)
-            for item in piece.slot == Space.scriptSlot ? piece.entries.entries : [] {
-                try self.sendIfScript(item.key, item.entry.value)
-            }
+        var count: Int = 0
+        try new.forEachKey { key throws(CLIError) in
+            guard !Interruption.isRequested else { throw interruption }
+            if key.expiry ?? .max > reader.time.milliseconds { count += 1 }
+            try target.send(key, of: new)
         }
-        try reader.read {
-            (cut, count, isEmptied) = ($0, 0, false)
-            image.clear()
-        }
-        try sendImage()
-        (changes, haveFunctionsChanged) = ([:], true)
         try finishRound()
+        try target.checkEvictions()
         printer.line("\(Amount.count(count, "key")) copied to \(target.name)")
-        return cut.milliseconds
+        return reader.cut
+    }
+
+    private func read() throws(CLIError) -> (RingImage, CutReader) {
+        var new: RingImage = try RingImage(only: only)
+        let reader: CutReader = CutReader(of: place, bytesPerSecond: options.bytesPerSecond) { [self] piece throws(CLIError) in
+            guard !Interruption.isRequested else { throw interruption }
+            try new.load(piece)
+            for item in piece.slot == Space.scriptSlot ? piece.entries.entries : [] { noteScript(item.key, item.entry.value) }
+        }
+        try reader.read { () throws(CLIError) in (new, scripts) = (try RingImage(only: only), []) }
+        return (new, reader)
+    }
+
+    private var interruption: CLIError {
+        .refused("interrupted: \(target.name) \(image == nil ? "was not changed" : "has only a part of the keys")")
+    }
+
+    private func noteScript(_ name: [UInt8], _ text: [UInt8]) {
+        if Space(of: name, in: Space.scriptSlot) == .scripts, Space.isScript(name) { scripts.append(text) }
     }
 
     // MARK: The changes
 
     private func follow() throws(CLIError) {
         let tap: FeedTap = try FeedTap(of: place, from: nil, into: FeedQueue())
-        var (lastCut, bytes, reached): (UInt64?, Int, FeedChunk.Point?) = (nil, 0, nil)
-        while reached?.cut ?? 0 < lastCut ?? .max {
+        var (lastCut, bytes, sent): (UInt64?, Int, FeedChunk.Point?) = (nil, 0, nil)
+        while sent?.cut ?? 0 < lastCut ?? .max {
             if Interruption.isRequested, lastCut == nil {
-                guard reached != nil else { throw .refused("interrupted: \(target.name) has only a part of the keys") }
-                lastCut = try presentCut()
+                guard sent != nil else { throw interruption }
+                lastCut = try SlotSource(place.connect()).presentCut()
             }
-            var chunk: FeedChunk? = try tap.next(within: bytes == 0 ? .milliseconds(100) : .zero)
+            var chunk: FeedChunk? = try tap.next(within: .milliseconds(100))
             while chunk?.isStart == true {
-                reached = nil
+                (sent, lastCut) = (nil, nil)
                 chunk = try tap.skip(toCut: copy())
                 chunk?.records = []
             }
             if let chunk { try add(chunk) }
-            (bytes, reached) = (bytes + (chunk?.records.count ?? 0), chunk?.point ?? reached)
-            guard chunk == nil || bytes >= Self.roundBytes else { continue }
-            try finishRound()
-            bytes = 0
-            if let reached { announce(reached) }
+            bytes += chunk?.records.count ?? 0
+            if let point = chunk?.point, point.isConsistent, bytes >= Self.roundBytes || !tap.isBehind {
+                try finishRound()
+                (bytes, sent) = (0, point)
+            }
+            if let sent { announce(sent) }
         }
-        try finishRound()
+        try target.checkEvictions()
         printer.line("\(target.name) has every write that the ring had acknowledged at the stop")
-    }
-
-    /// A cut above every write that has been acknowledged.
-    private func presentCut() throws(CLIError) -> UInt64 {
-        let source: SlotSource = SlotSource(place.connect())
-        let cut: UInt64 = try source.openCut()
-        source.close(cut: cut)
-        return cut
     }
 
     private func announce(_ point: FeedChunk.Point) {
@@ -128,78 +128,38 @@ final class LiveExport {
     }
 
     private func add(_ chunk: FeedChunk) throws(CLIError) {
-        guard let records = try? chunk.decodedRecords() else {
-            throw .refused("the ring has sent changes that this torc cannot read")
-        }
+        let unreadable: CLIError = .refused("the ring has sent changes that this torc cannot read")
+        guard let image, let records = try? chunk.decodedRecords() else { throw unreadable }
         for record in records {
-            if let number = record.flushedDatabase.map({ Int($0.number) }) {
-                changes = changes.filter { $0.key.database != number }
-                if isWanted(number) { try send(RedisRequest("FLUSHDB"), in: number) }
-            } else if let database = Database(of: record.name, in: record.slot) {
-                if isWanted(Int(database.number)) {
-                    changes[KeyName(Int(database.number), database.key(of: record.name))] = record
-                }
+            if let database = record.flushedDatabase {
+                try image.flush(database)
             } else if Space(of: record.name, in: record.slot) == .scripts {
                 haveFunctionsChanged = haveFunctionsChanged || !Space.isScript(record.name)
-                if record.kind == .string { try sendIfScript(record.name, record.value) }
+                if record.kind == .string { noteScript(record.name, record.value) }
+            } else {
+                try image.update(record.name, in: record.slot) { stored throws(CLIError) in
+                    let old: Entry? = record.kind.isPatch ? try stored() : nil
+                    do { return try record.applied(to: old) } catch { throw unreadable }
+                }
             }
         }
     }
 
     private func finishRound() throws(CLIError) {
-        var unknown: [Int: [[UInt8]]] = [:]
-        for (key, record) in exchange(&changes, with: [:]) {
-            let expiry: [[UInt8]] = record.expiry.map { [word("PXAT"), word(max($0.milliseconds, 1))] } ?? []
-            switch record.kind {
-            case .delete: try send(RedisRequest("UNLINK", key.bytes), in: key.database)
-            case .string: try send(RedisRequest(words: [word("SET"), key.bytes, record.value] + expiry), in: key.database)
-            default: unknown[key.database, default: []].append(key.bytes)
+        guard let image else { return }
+        try image.forEachChange { change throws(CLIError) in
+            guard let key = change.key else {
+                return try target.send(RedisRequest("UNLINK", change.name.bytes), in: change.name.database)
             }
-        }
-        for (database, keys) in unknown {
-            for group in try ring.groups(of: keys, in: database) {
-                for (name, key) in zip(group, try ring.dump(group, in: database)) {
-                    try send(key.map(Self.restoring) ?? RedisRequest("UNLINK", name), in: database)
-                }
+            guard let delta = try image.delta(of: change, hasStreamCounters: !target.isRedis6) else {
+                return try target.send(key, of: image)
             }
+            try target.send(delta, of: change)
         }
-        try drain()
-        guard exchange(&haveFunctionsChanged, with: false), only == nil, case let libraries = try ring.libraries() else { return }
-        // A server from before Redis 7 has no functions, which matters only if the ring has some.
-        guard !libraries.isEmpty else { return _ = try target.exchange([RedisRequest("FUNCTION FLUSH")], in: 0) }
-        _ = try target.ask(RedisRequest("FUNCTION RESTORE", DumpPayload.encode(libraries: libraries), word("FLUSH")))
-    }
-
-    // MARK: Writing to the server
-
-    private static func restoring(_ key: DumpedKey) -> RedisRequest {
-        RedisRequest("RESTORE", key.name, word(key.expiry.map { max($0, 1) } ?? 0), key.payload, word("REPLACE"), word("ABSTTL"))
-    }
-
-    private func sendIfScript(_ name: [UInt8], _ text: [UInt8]) throws(CLIError) {
-        guard Space(of: name, in: Space.scriptSlot) == .scripts, Space.isScript(name) else { return }
-        try send(RedisRequest("SCRIPT LOAD", text), in: 0)
-    }
-
-    private func empty(_ database: Int?) throws(CLIError) {
-        try drain()
-        _ = try target.ask(RedisRequest(database == nil ? "FLUSHALL" : "FLUSHDB"), in: database ?? 0)
-    }
-
-    private func send(_ request: RedisRequest, in database: Int) throws(CLIError) {
-        pipelines[database, default: []].append(request)
-        pipelinedBytes += request.bytes.count
-        if pipelinedBytes >= Self.pipelineBytes { try drain() }
-    }
-
-    private func drain() throws(CLIError) {
-        pipelinedBytes = 0
-        for (database, requests) in exchange(&pipelines, with: [:]) {
-            do throws(CLIError) {
-                for reply in try target.exchange(requests, in: database) { _ = try target.checked(reply) }
-            } catch {
-                throw CLIError(message: "\(error.message); its copy is incomplete: export again with -flush", code: error.code)
-            }
-        }
+        for text in exchange(&scripts, with: []) { try target.send(RedisRequest("SCRIPT LOAD", text), in: 0) }
+        try target.finish(with: image)
+        try image.endRound()
+        guard exchange(&haveFunctionsChanged, with: false), only == nil else { return }
+        try target.setLibraries(ring.libraries(), keepsOthers: options.merges)
     }
 }

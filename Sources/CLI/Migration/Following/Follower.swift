@@ -94,8 +94,7 @@ final class Follower {
             guard loader.databases.includes(database) else { return }
             let keys: [KeyName] = replay.keys.map { KeyName(database, $0) }
             guard states.admits(keys, at: offset) else { return }
-            // A replay would create a part of a key that was left out.
-            if loader.hasSkipped(anyOf: keys) { return keys.forEach { states.miss($0, at: offset) } }
+            guard loader.canReplay(on: keys) else { return keys.forEach { states.miss($0, at: offset) } }
             // From Redis 7 on, an XCLAIM that claims nothing does the same on both sides.
             if replay.check == .notEmpty, source.hasExpireTime { replay.check = .none }
             replays[database, default: []] += loader.volatileKeys[database, default: VolatileKeys()].guarded(replay)

@@ -15,6 +15,9 @@ final class FileSnapshot: Snapshot {
     /// As `RDBFileReader.streamDatabase`, after `forEach`.
     var streamDatabase: Int { finished?.streamDatabase ?? 0 }
 
+    /// As `RDBFileReader.protectedKeyCount`, after `forEach`.
+    var protectedKeyCount: Int { finished?.protectedKeyCount ?? 0 }
+
     var isAOFBase: Bool {
         var reader: RDBFileReader? = try? makeReader()
         _ = try? reader?.next()
@@ -98,7 +101,7 @@ final class FileSnapshot: Snapshot {
             let place: String = reader.currentKey.map { "\(KeyName(reader.database, $0))" } ?? "byte \(reader.offset)"
             let advice: String =
                 if case .damaged = error { "make a new one with SAVE or redis-cli --rdb" } else {
-                    "try -scan on the running server"
+                    "import from the running server with -scan -skip-unsupported, which leaves out only such keys"
                 }
             throw .refused("\(file.name) cannot be read past \(place): \(error.words); \(advice)")
         }

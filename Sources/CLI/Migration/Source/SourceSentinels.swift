@@ -31,7 +31,10 @@ final class SourceSentinels {
             if let expected, answers.last?.master == expected { break }
         }
         guard var newest = answers.max(by: { $0.epoch < $1.epoch }) else {
-            throw .unreachable("no Sentinel names the master \(masterName) (\(failures.joined(separator: "; ")))")
+            let advice: String =
+                failures.contains { $0.split(separator: " ").contains("NOAUTH") }
+                ? "; give their password with -sentinel-password-file" : ""
+            throw .unreachable("no Sentinel names the master \(masterName) (\(failures.joined(separator: "; ")))\(advice)")
         }
         newest.isFailingOver = answers.contains(where: \.isFailingOver)
         addresses = [newest.sentinel] + addresses.filter { $0 != newest.sentinel }

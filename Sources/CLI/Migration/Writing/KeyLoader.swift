@@ -26,10 +26,13 @@ final class KeyLoader {
     private var skippedCommands: Set<String> = []
     private var libraryNames: Set<[UInt8]> = []
     private var isStartingOver: Bool = false
+    /// With `-follow -merge`: the fingerprints of the keys that came from the source. The ring's other keys must stay.
+    private var importedKeys: Set<SIMD2<Int>>?
 
     init(_ ring: RingServer, _ databases: DatabaseMap, _ options: ImportOptions, report: @escaping (String) -> Void) {
         (self.ring, self.databases, self.options, self.report) = (ring, databases, options, report)
         pace = Pace(bytesPerSecond: options.bytesPerSecond)
+        if options.follows, options.merges { importedKeys = [] }
     }
 
     /// Throws if `claim` would. It changes nothing.
@@ -65,7 +68,20 @@ final class KeyLoader {
     func flush(where isFlushed: (Int) -> Bool) throws(CLIError) {
         try send()
         volatileKeys = volatileKeys.filter { !isFlushed($0.key) }
-        for (target, source) in databases.used where isFlushed(source) { _ = try ring.ask(RedisRequest("FLUSHDB"), in: target) }
+        for (target, source) in databases.used where isFlushed(source) {
+            if importedKeys == nil {
+                _ = try ring.ask(RedisRequest("FLUSHDB"), in: target)
+            } else {
+                try removeImported(of: source, from: target)
+            }
+        }
+    }
+
+    private func removeImported(of source: Int, from target: Int) throws(CLIError) {
+        try ring.scan(target) { page throws(CLIError) in
+            let keys: [[UInt8]] = page.filter { importedKeys?.remove(KeyName(source, $0).fingerprint) != nil }
+            for reply in try ring.exchange(keys.map { RedisRequest("UNLINK", $0) }, in: target) { _ = try ring.checked(reply) }
+        }
     }
 
     // MARK: Keys
@@ -73,6 +89,7 @@ final class KeyLoader {
     /// - Parameter key: nil removes it.
     func replace(_ name: KeyName, with key: RDBKey?) throws(CLIError) {
         if options.follows { volatileKeys[name.database, default: VolatileKeys()].noteCopy(of: name.bytes, key) }
+        let isOwn: Bool = importedKeys?.remove(name.fingerprint) != nil || importedKeys == nil
         let wasSkipped: Bool = !skippedKeys.isEmpty && skippedKeys.remove(name) != nil
         if let obstacle = key?.obstacle {
             guard options.skipsUnsupported else {
@@ -81,6 +98,7 @@ final class KeyLoader {
             skippedKeys.insert(name)
             if !wasSkipped { report("left out \(name): \(obstacle)") }
         } else if let key, case .value(let value) = key.content {
+            importedKeys?.insert(name.fingerprint)
             // To the ring 0 means no expiry.
             let expiry: UInt64? = key.expiry.map { max($0, 1) }
             guard !commands.isInPieces(value) else { return try writeInPieces(name, value, expiry: expiry) }
@@ -89,12 +107,16 @@ final class KeyLoader {
             }
         }
         // The ring may have what the key held before.
-        if options.follows, name.bytes.withUnsafeBytes(RedisFault.init(ofKey:)) == nil {
+        if options.follows, isOwn, name.bytes.withUnsafeBytes(RedisFault.init(ofKey:)) == nil {
             try add(RedisRequest("DEL", name.bytes), for: name)
         }
     }
 
-    func hasSkipped(anyOf keys: [KeyName]) -> Bool { !skippedKeys.isEmpty && keys.contains(where: skippedKeys.contains) }
+    /// False if a replay would create a part of a key that was left out, or change a key that the ring had before.
+    func canReplay(on keys: [KeyName]) -> Bool {
+        guard !skippedKeys.isEmpty || importedKeys != nil else { return true }
+        return keys.allSatisfy { !skippedKeys.contains($0) && importedKeys?.contains($0.fingerprint) ?? true }
+    }
 
     func skip(command name: String) throws(CLIError) {
         let name: String = VisibleText.line(name)

@@ -27,6 +27,7 @@ package struct DefectHunt: Sendable {
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
         .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .overlookFlushesOfOtherSlots,
+        .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
     ]

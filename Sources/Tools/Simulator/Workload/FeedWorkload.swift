@@ -23,7 +23,11 @@ final class FeedWorkload: SideWorkload {
     /// The states between two points that have been checked, and differ from the first.
     private(set) var timeCutCount: Int = 0
     private(set) var junctionCount: Int = 0
+    /// How often it has had to start again, since the nodes lacked its next entry or the ring's history had changed.
     private(set) var gapCount: Int = 0
+    /// The time of the latest point that an archive could restore.
+    private(set) var restorableTime: Timestamp?
+    private var defect: Defect? { world.plan.settings.replication.defect }
 
     init(_ world: World) { super.init(world, number: 46) }
 
@@ -38,12 +42,18 @@ final class FeedWorkload: SideWorkload {
         }
     }
 
+    /// Goes on from what the follower of another world has read. If both worlds have the same past, that is a ring whose folders were
+    /// put back.
+    func resume(from other: FeedWorkload) {
+        (cursor, content, versions, interval) = (other.cursor, other.content, other.versions, nil)
+    }
+
     private func begin(at node: RingNode) {
         if tables.count >= Self.attemptsMax { tables = [] }
         if tables.isEmpty { for slot in world.slots { shards[slot] = node.replicator.shard(of: slot) } }
         tables.append(node.service.feed.reply(to: FeedRequest()).shards)
         guard let progress = FeedProgress(tables: tables) else { return }
-        (cursor, tables, losses, interval) = (FeedCursor(at: progress), [], [:], nil)
+        (cursor, tables, losses, interval) = (FeedCursor(at: progress, defect: defect), [], [:], nil)
         for slot in world.slots {
             let version: Version = progress.logs.first { $0.position.log.shard == shards[slot] }?.position.version ?? .zero
             (versions[slot], content[slot]) = (version, nil)
@@ -56,9 +66,11 @@ final class FeedWorkload: SideWorkload {
         for slot in world.slots where content[slot] == nil { content[slot] = records(of: slot, at: versions[slot] ?? .zero) }
         while let chunk = current.next() {
             if world.slots.allSatisfy(isIntact) { check(chunk) }
+            restorableTime = chunk.point?.restorableTime ?? restorableTime
             // A follower that restarts has only this.
-            if clients.random.chance(permille: 50) { current = FeedCursor(at: chunk.progress) }
+            if clients.random.chance(permille: 50) { current = FeedCursor(at: chunk.progress, defect: defect) }
         }
+        guard !current.hasLostHistory else { return gapCount += 1 }
         let wanted: [FeedPosition] = current.wanted
         let request: FeedRequest = FeedRequest(after: wanted, bookmark: FeedBookmark(of: 1, at: current.progress.positions))
         for (position, answer) in zip(wanted, node.service.feed.reply(to: request).answers) {
@@ -116,7 +128,7 @@ final class FeedWorkload: SideWorkload {
     private func checkTimeCuts(of chunks: [FeedChunk], from start: BackupWorkload.Content) {
         let spans: [FeedSpan] = chunks.flatMap(\.spans)
         for time in Set(spans.map(\.time)).sorted().dropFirst() {
-            var cut: TimeCut = TimeCut(before: time, in: spans, defect: world.plan.settings.replication.defect)
+            var cut: TimeCut = TimeCut(before: time, in: spans, defect: defect)
             var state: BackupWorkload.Content = start
             let records: [FeedRecord] = chunks.flatMap { (try? cut.applied(to: $0).decodedRecords()) ?? [] }
             if !records.isEmpty { timeCutCount += 1 }

@@ -1,21 +1,31 @@
 import TorcBase
-import TorcModel
+import TorcConsole
 import TorcRDB
-import TorcRedis
 
-/// The commands that give the ring one key, whatever it held under that name.
-struct KeyCommands {
-    /// A larger collection is written in pieces, which keeps each command far below the ring's limits and holds no slot for long.
-    var pieceBytes: Int = 4 << 20
+/// The commands that give a server one key, whatever it held under that name.
+package struct KeyCommands {
+    package enum Target {
+        case ring
+        /// Any Redis from 7.0 on, or Valkey. What their releases encode differently is sent in plain commands.
+        case redis
+        /// Redis 6.2, which also has older payloads, and no counters in streams.
+        case redis6
+    }
+
+    private let target: Target
+    /// A larger collection is written in pieces, which keeps each command far below the server's limits and holds it up only briefly.
+    private let pieceBytes: Int
+
+    package init(for target: Target = .ring, pieceBytes: Int = 4 << 20) { (self.target, self.pieceBytes) = (target, pieceBytes) }
 
     /// Calls `take` with each command. If one fails, all must be sent again.
-    func forEach(_ name: [UInt8], _ value: RDBValue, expiry: UInt64?, _ take: (RedisRequest) throws(CLIError) -> Void)
+    package func forEach(_ name: [UInt8], _ value: RDBValue, expiry: UInt64?, _ take: (RedisRequest) throws(CLIError) -> Void)
         throws(CLIError)
     {
         if case .string(let string) = value {
             return try take(RedisRequest(words: [word("SET"), name, string] + (expiry.map { [word("PXAT"), word($0)] } ?? [])))
         }
-        guard isInPieces(value) else { return try take(Self.restore(value, as: name, expiry: expiry)) }
+        guard isInPieces(value) else { return try take(restore(value, as: name, expiry: expiry)) }
         try take(RedisRequest("DEL", name))
         switch value {
         case .string: break
@@ -37,7 +47,7 @@ struct KeyCommands {
     }
 
     /// The names of the commands that `forEach` gives.
-    func names(for value: RDBValue, expires: Bool) -> [String] {
+    package func names(for value: RDBValue, expires: Bool) -> [String] {
         guard isInPieces(value) else { return value.strings == nil ? ["SET"] : ["RESTORE"] }
         let adding: [String] =
             switch value {
@@ -52,10 +62,17 @@ struct KeyCommands {
         return adding + (expires ? ["DEL", "PEXPIREAT"] : ["DEL"])
     }
 
-    func isInPieces(_ value: RDBValue) -> Bool { value.strings.map { $0.byteCount + 16 * $0.count > pieceBytes } ?? false }
+    package func isInPieces(_ value: RDBValue) -> Bool {
+        switch value {
+        case .expiringHash where target != .ring: true
+        case .stream(let stream) where target != .ring && stream.dependsOnRelease: true
+        default: value.strings.map { $0.byteCount + 16 * $0.count > pieceBytes } ?? false
+        }
+    }
 
-    private static func restore(_ value: RDBValue, as name: [UInt8], expiry: UInt64?) -> RedisRequest {
-        RedisRequest("RESTORE", name, word(expiry ?? 0), DumpPayload.encode(value), word("REPLACE"), word("ABSTTL"))
+    private func restore(_ value: RDBValue, as name: [UInt8], expiry: UInt64?) -> RedisRequest {
+        let payload: [UInt8] = target == .redis6 ? DumpPayload.encode(forRedis6: value) : DumpPayload.encode(value)
+        return RedisRequest("RESTORE", name, word(expiry ?? 0), payload, word("REPLACE"), word("ABSTTL"))
     }
 
     private func add(
@@ -81,22 +98,22 @@ struct KeyCommands {
         func id(_ id: RDBStream.ID) -> [UInt8] { word("\(id.milliseconds)-\(id.sequence)") }
         var groups: RDBStream = RDBStream()
         groups.groups = stream.groups
-        try take(Self.restore(.stream(groups), as: name, expiry: nil))
+        try take(restore(.stream(groups), as: name, expiry: nil))
         try stream.strings.withView { strings throws(CLIError) in
             for entry in stream.entries {
                 try take(RedisRequest(words: [word("XADD"), name, id(entry.id)] + entry.strings.map { Array(strings[$0]) }))
             }
         }
-        try take(
-            RedisRequest(
-                "XSETID", name, id(stream.lastID), word("ENTRIESADDED"), word(stream.entriesAdded), word("MAXDELETEDID"),
-                id(stream.maxDeletedID)))
+        let counters: [[UInt8]] = [
+            word("ENTRIESADDED"), word(stream.entriesAdded), word("MAXDELETEDID"), id(stream.maxDeletedID),
+        ]
+        try take(RedisRequest(words: [word("XSETID"), name, id(stream.lastID)] + (target == .redis6 ? [] : counters)))
     }
 }
 
 extension RDBValue {
     /// Nil for a string.
-    var strings: RDBStrings? {
+    package var strings: RDBStrings? {
         switch self {
         case .string: nil
         case .list(let strings), .set(let strings), .hash(let strings), .expiringHash(let strings, _), .sortedSet(let strings, _):
@@ -104,40 +121,4 @@ extension RDBValue {
         case .stream(let stream): stream.strings
         }
     }
-
-    /// True if it has a member or field twice, which RESTORE refuses.
-    var hasDuplicates: Bool {
-        func repeats(_ strings: RDBStrings, step: Int) -> Bool {
-            var seen: Set<SIMD2<Int>> = []
-            return strings.withView { view in
-                stride(from: 0, to: view.count, by: step).contains {
-                    !seen.insert(KeyName(0, Array(view[$0])).fingerprint).inserted
-                }
-            }
-        }
-        switch self {
-        case .string, .list: return false
-        case .set(let members), .sortedSet(let members, _): return repeats(members, step: 1)
-        case .hash(let pairs), .expiringHash(let pairs, _): return repeats(pairs, step: 2)
-        case .stream(let stream): return Set(stream.groups.map(\.name)).count < stream.groups.count
-        }
-    }
-
-    var byteCount: Int { if case .string(let string) = self { string.count } else { strings?.byteCount ?? 0 } }
-}
-
-extension RDBKey {
-    /// Why the ring cannot hold it; nil if it can.
-    var obstacle: String? {
-        if let fault = name.withUnsafeBytes(RedisFault.init(ofKey:)) { return String(decoding: fault.message, as: UTF8.self) }
-        switch content {
-        case .unsupported(let what): return "Torc does not support \(what)"
-        case .value(let value):
-            guard value.byteCount > Limits.valueBytesMax else { return nil }
-            let isTooLong: Bool = value.strings?.withView { $0.contains { $0.count > Limits.valueBytesMax } } ?? true
-            return isTooLong ? "a value or element may have \(Amount.bytes(UInt64(Limits.valueBytesMax))) at most" : nil
-        }
-    }
-
-    var keyName: KeyName { KeyName(database, name) }
 }

@@ -1,10 +1,10 @@
 import TorcProtocol
 
 /// A command, encoded in RESP.
-struct RedisRequest: Equatable {
-    let bytes: [UInt8]
+package struct RedisRequest: Equatable {
+    package let bytes: [UInt8]
 
-    init(words: [[UInt8]]) {
+    package init(words: [[UInt8]]) {
         var writer: RESPWriter = RESPWriter(.two)
         writer.output.bytes.reserveCapacity(words.reduce(32) { $0 + $1.count + 16 })
         writer.array(words.count)
@@ -13,10 +13,10 @@ struct RedisRequest: Equatable {
     }
 
     /// - Parameter name: split at its blanks.
-    init(_ name: String, _ arguments: [UInt8]...) {
+    package init(_ name: String, _ arguments: [UInt8]...) {
         self.init(words: name.utf8.split(separator: 0x20).map(Array.init) + arguments)
     }
 }
 
 /// An argument of a command.
-func word(_ value: some LosslessStringConvertible) -> [UInt8] { Array(String(value).utf8) }
+package func word(_ value: some LosslessStringConvertible) -> [UInt8] { Array(String(value).utf8) }

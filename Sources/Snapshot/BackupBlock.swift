@@ -1,6 +1,6 @@
 import CTorcZstd
-import TorcBackupFiles
 import TorcBase
+import TorcConsole
 import TorcModel
 
 /// A part of a backup, with a checksum over all that is written of it (docs/design/backup.md). *Do not change the form*: another one gets
@@ -12,20 +12,20 @@ import TorcModel
 ///     12   length, 4          of what follows, compressed by zstd
 ///     16   that
 ///          checksum, 16       XXH3, 128 bits, of all before it
-struct BackupBlock: Equatable {
-    enum Kind: UInt32 { case head = 1, pieces, end, configuration }
+package struct BackupBlock: Equatable {
+    package enum Kind: UInt32 { case head = 1, pieces, end, configuration }
 
-    static let headBytes = 16
-    static let checksumBytes = 16
+    package static let headBytes = 16
+    package static let checksumBytes = 16
     /// More than any has: a piece of a slot is a page, or what one write changed.
-    static let plainBytesMax = Limits.frameBytesMax
+    package static let plainBytesMax = Limits.frameBytesMax
 
-    let kind: Kind
-    let number: UInt32
-    let plain: [UInt8]
+    package let kind: Kind
+    package let number: UInt32
+    package let plain: [UInt8]
 
     /// As it is written.
-    func bytes() throws(CLIError) -> [UInt8] {
+    package func bytes() throws(CLIError) -> [UInt8] {
         let stored = try Self.compress(plain)
         var writer = ByteWriter(reserving: Self.headBytes + stored.count + Self.checksumBytes)
         writer.write(kind.rawValue)
@@ -38,7 +38,7 @@ struct BackupBlock: Equatable {
 
     /// How long what follows a head is, with the checksum.
     /// - Returns: nil: it is none.
-    static func restBytes(behind head: [UInt8]) -> Int? {
+    package static func restBytes(behind head: [UInt8]) -> Int? {
         var reader = ByteReader(head, in: 8..<headBytes)
         guard let plain = try? reader.readUInt32(), plain <= plainBytesMax, let stored = try? reader.readUInt32(),
             Int(stored) <= ZSTD_compressBound(plainBytesMax)
@@ -48,9 +48,11 @@ struct BackupBlock: Equatable {
 
     /// - Parameter bytes: all of it.
     /// - Returns: nil: it is damaged.
-    init?(_ bytes: [UInt8]) { self.init(head: Array(bytes.prefix(Self.headBytes)), rest: Array(bytes.dropFirst(Self.headBytes))) }
+    package init?(_ bytes: [UInt8]) {
+        self.init(head: Array(bytes.prefix(Self.headBytes)), rest: Array(bytes.dropFirst(Self.headBytes)))
+    }
 
-    init?(head: [UInt8], rest: [UInt8]) {
+    package init?(head: [UInt8], rest: [UInt8]) {
         let end: Int = rest.count - Self.checksumBytes
         guard head.count == Self.headBytes, end >= 0 else { return nil }
         let checksum: ContentDigest.Running = ContentDigest.Running()
@@ -64,7 +66,7 @@ struct BackupBlock: Equatable {
         self.init(kind: kind, number: number, plain: plain)
     }
 
-    init(kind: Kind, number: UInt32, plain: [UInt8]) {
+    package init(kind: Kind, number: UInt32, plain: [UInt8]) {
         self.kind = kind
         self.number = number
         self.plain = plain
