@@ -237,7 +237,7 @@ class Doors(Case):
         link = self.link(self.other, PASSWORD)
         self.assertRegex(do(link, 'AUTH three hidden'), b'^-WRONGPASS')
         for mistake in ('CONFIG SET masterauth hidden', 'CONFIG SET requirepass=hidden x', 'CONFIG SET x requirepass hidden y',
-                        'CONFIG SET tls-key-file-pass hidden'):
+                        'CONFIG SET tls-key-file-pass hidden', 'COMMAND GETKEYS MIGRATE h 1 k 0 1 AUTH hidden'):
             do(link, mistake)
         for line in ('ACL SETUSER three <hidden', 'SLOWLOG GET 100', 'CONFIG GET *', 'ACL LOG', 'ACL LIST'):
             self.assertNotRegex(do(link, line).decode(), f'hidden|{PASSWORD}|{digest.hex()}', line)

@@ -6,6 +6,7 @@ import TorcRedis
 extension RESPCommand {
     static let wordsKeptMax = 32
     static let bytesKeptMax = 128
+    private static let commandsWithSecrets: [StaticString] = ["auth", "acl", "migrate", "config", "hello"]
     private static let escapes: [UInt8: String] = [7: "\\a", 8: "\\b", 9: "\\t", 10: "\\n", 13: "\\r", 34: "\\\"", 92: "\\\\"]
     private static let spellings: [[UInt8]] = (UInt8.min...UInt8.max).map { byte in
         if let escape = escapes[byte] { return Array(escape.utf8) }
@@ -49,6 +50,8 @@ extension RESPCommand {
         if slice(0).means("auth") { return index > 0 }
         if slice(0).means("acl") { return index > 1 && slice(1).means("setuser") || index > 3 }
         if slice(0).means("migrate") { return index > 5 }
+        // COMMAND GETKEYS has a whole command as its arguments.
+        if slice(0).means("command") { return index > 2 && Self.commandsWithSecrets.contains { slice(2).means($0) } }
         if slice(0).means("config") {
             // A pair that is mistyped or out of step must not show its password either.
             return index > 1
