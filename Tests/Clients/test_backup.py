@@ -30,7 +30,7 @@ class BackupTests(unittest.TestCase):
     def test_a_folder_keeps_the_latest_backups_and_all_other_files(self):
         node, folder = self.ring(1).nodes[0], processes.folder('backups')
         old = [f'torc-2020010{day}T030000Z.backup' for day in (1, 2, 3)]
-        for name in *old, 'notes.backup': open(os.path.join(folder, name), 'w').close()
+        for name in *old, 'notes.backup': self.assertEqual(self.torc(node, 'backup', os.path.join(folder, name)).wait(60), 0)
         self.assertEqual(self.torc(node, 'backup', folder, '-keep', '2').wait(60), 0)
         names = sorted(os.listdir(folder))
         self.assertEqual(names[:-1], ['notes.backup', old[2]])

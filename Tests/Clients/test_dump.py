@@ -216,7 +216,7 @@ class Dumps(unittest.TestCase):
         torc.must('RPUSH', 'kept', *range(2000))
         before = content(torc, 'kept')
         members = b''.join(b'\x04%04d' % number for number in range(2000))
-        for payload, text in ((sealed(b'\x00\x01v')[:-1] + b'x', b'checksum are wrong'), (sealed(b'\x00\x01v', 99), b'RDB version 99'),
+        for payload, text in ((sealed(b'\x00\x01v')[:-1] + b'x', b'checksum are wrong'), (sealed(b'\x00\x01v', 160), b'RDB version 160'),
                               (sealed(b'\x07\x81\x45\xe2\x52\x38\xdf\x91\x2c\x03'), b'module type ReJSON-RL'),
                               (sealed(b'\x63'), b'RDB type 99'), (sealed(b'\x01\x80\xff\xff\xff\xff'), b'ends too early'),
                               (sealed(b'\x00\xc3\x02\x80\x7f\xff\xff\xff\x00a'), b'impossible length'),

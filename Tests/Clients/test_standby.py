@@ -229,11 +229,17 @@ class Readers(Base):
             until(has_arrived, 60, "the standby has the last transaction")
 
     def leave_batch_unfinished(self, node):
-        """Does what a follower does that dies after the first request of a batch. That request flushes the empty database 9."""
+        """Does what a follower does that dies within a change that is too large to be stored. Its request flushes the empty database 9."""
         connection = http.client.HTTPConnection(*node.address, timeout=30)
         self.addCleanup(connection.close)
-        connection.request("GET", "/cluster/standby")
-        serial = connection.getresponse().read()[:8]
+
+        def serial_without_a_batch():
+            connection.request("GET", "/cluster/standby")
+            state = connection.getresponse().read()
+            step_count, steps_done = struct.unpack_from("<II", state, 41 + struct.unpack_from("<I", state, 16)[0])
+            return step_count == steps_done and state[:8]
+
+        serial = until(serial_without_a_batch, 30, "the standby has finished the follower's last batch")
         write = serial + struct.pack("<IBB12xIBI", 0, 2, 2, 1, 9, 0)
         connection.request("POST", "/cluster/standby/changes", write, {"Content-Type": "application/octet-stream"})
         self.assertEqual(connection.getresponse().status, 204)
