@@ -7,17 +7,21 @@ final class RecordFile {
     typealias Place = Range<Int>
 
     private static let bufferBytesMax: Int = 4 << 20
+    private static let readAheadBytes: Int = 64 << 10
 
     private let spool: Spool
     /// The records that follow those in the spool.
     private var buffer: ByteWriter = ByteWriter()
+    /// The part of the spool that was last read ahead, and where the latest read ended.
+    private var window: (start: Int, bytes: [UInt8]) = (0, [])
+    private var readEnd: Int = 0
 
     init(in folder: String? = nil) throws(CLIError) { spool = try Spool(in: folder) }
 
     var size: Int { spool.end + buffer.count }
 
     func clear() {
-        buffer = ByteWriter()
+        (buffer, window) = (ByteWriter(), (0, []))
         spool.skip(spool.count)
     }
 
@@ -35,12 +39,25 @@ final class RecordFile {
 
     func read(_ place: Place) throws(CLIError) -> StoredRecord {
         try check()
-        let start: Int = place.lowerBound - spool.end
-        var reader: ByteReader = ByteReader(start < 0 ? try spool.read(place) : Array(buffer.bytes[start..<start + place.count]))
+        var reader: ByteReader = ByteReader(try bytes(at: place))
         guard let slot: Slot = try? reader.read(), let name = try? reader.readBytes(max: Limits.nameBytesMax),
             let entry: Entry = try? reader.read()
         else { throw .refused("\(spool.file.name) has been changed by another program") }
         return StoredRecord(slot: slot, name: name, entry: entry)
+    }
+
+    /// Reads ahead when records are read in their order.
+    private func bytes(at place: Place) throws(CLIError) -> [UInt8] {
+        func part(of bytes: [UInt8], from start: Int) -> [UInt8] {
+            Array(bytes[(place.lowerBound - start)..<(place.upperBound - start)])
+        }
+        guard place.lowerBound < spool.end else { return part(of: buffer.bytes, from: spool.end) }
+        defer { readEnd = place.upperBound }
+        if place.lowerBound < window.start || place.upperBound > window.start + window.bytes.count {
+            guard place.lowerBound == readEnd, place.count < Self.readAheadBytes else { return try spool.read(place) }
+            window = (readEnd, try spool.read(readEnd..<min(readEnd + Self.readAheadBytes, spool.end)))
+        }
+        return part(of: window.bytes, from: window.start)
     }
 }
 
