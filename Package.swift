@@ -161,6 +161,21 @@ let package = Package(
             "TorcSnapshot",
             on: ["TorcCommands", "TorcConsole", "TorcRedis", "TorcEngine", "TorcRDB", "TorcModel", "TorcBase", "CTorcZstd"]),
         layer(
+            "TorcRingAccess",
+            on: [
+                "TorcClient", "TorcSnapshot", "TorcConsole", "TorcFlags", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel",
+                "TorcBase",
+                "TorcUV", "TorcCrypto",
+            ]),
+        layer("TorcBackups", on: ["TorcRingAccess", "TorcBackupFiles", "TorcFeed", "CTorcGNU"]),
+        layer("TorcFollowing", on: ["TorcBackups", "TorcRingAccess", "TorcBackupFiles", "TorcFeed", "TorcS3"]),
+        layer(
+            "TorcMigration",
+            on: [
+                "TorcFollowing", "TorcBackups", "TorcRingAccess", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcZstd",
+                "CTorcZlib",
+            ]),
+        layer(
             "TorcConnections",
             on: [
                 "TorcCluster", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
@@ -188,9 +203,9 @@ let package = Package(
         program(
             "torc", in: "CLI",
             on: [
-                "TorcBench", "TorcClient", "TorcRedis", "TorcRDB", "TorcProtocol", "TorcModel", "TorcBase", "TorcUV",
-                "TorcCrypto", "TorcFlags", "TorcProcedures", "TorcCommands", "TorcEngine", "CTorcEdit", "CTorcZstd", "CTorcZlib",
-                "TorcBackupFiles", "TorcS3", "TorcFeed", "TorcConsole", "TorcSetup", "TorcRestart", "TorcSnapshot", "CTorcGNU",
+                "TorcMigration", "TorcFollowing", "TorcBackups", "TorcRingAccess", "TorcBench", "TorcSetup", "TorcRestart",
+                "TorcClient",
+                "TorcConsole", "TorcFlags", "CTorcEdit",
             ]),
         // What scripts/ring builds.
         layer("TorcPrograms", on: ["torc-node", "torc"]),
@@ -247,7 +262,10 @@ let package = Package(
         tests("ClientTests", of: ["TorcClient", "TorcProtocol", "TorcModel"]),
         tests("BenchTests", of: ["TorcBench", "TorcClient", "TorcFlags", "TorcProtocol", "TorcModel", "TorcUV"]),
         tests("NodeTests", of: ["TorcTestSupport", "torc-node", "TorcServer", "TorcFlags"]),
-        tests("CLITests", of: ["torc", "TorcBackupFiles", "TorcConsole", "TorcClient", "TorcFeed", "TorcRDB", "TorcModel"]),
+        tests("BackupsTests", of: ["TorcBackups", "TorcBackupFiles", "TorcModel"]),
+        tests("FollowingTests", of: ["TorcFollowing", "TorcBackups", "TorcFeed", "TorcModel"]),
+        tests("MigrationTests", of: ["TorcMigration", "TorcProtocol", "TorcModel"]),
+        tests("CLITests", of: ["torc", "TorcConsole", "TorcClient", "TorcModel"]),
         tests("RestartTests", of: ["TorcRestart", "TorcClient"]),
         tests("TortureTests", of: ["torc-torture", "TorcHistory", "TorcBase"]),
         tests("Integration", of: ["TorcClient", "TorcProtocol", "TorcModel", "TorcBase", "TorcCluster", "TorcStorage"]),

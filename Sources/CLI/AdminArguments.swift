@@ -1,4 +1,6 @@
+import TorcConsole
 import TorcModel
+import TorcSnapshot
 
 /// Reads an admin operation from the command line. A few have a more convenient syntax here than the one that nodes read.
 enum AdminArguments {
@@ -21,7 +23,7 @@ enum AdminArguments {
         }
     }
 
-    private static func text(_ word: [UInt8]) -> String { Command.text(word) }
+    private static func text(_ word: [UInt8]) -> String { String(word: word) }
 
     private static func replicas(_ words: [[UInt8]]) throws(UsageError) -> AdminOperation {
         let usage = UsageError("usage: REPLICAS [n [-when-possible] [-dry-run]]")

@@ -1,6 +1,11 @@
+import TorcBackups
+import TorcConsole
+import TorcFollowing
+import TorcMigration
 import TorcModel
 import TorcRestart
 import TorcSetup
+import TorcSnapshot
 
 /// What a user asks for, on the command line or in the REPL.
 enum Command: Equatable {
@@ -244,9 +249,9 @@ extension Command {
 
     private static func help(_ words: [[UInt8]]) throws(UsageError) -> Command {
         guard let word = words.first else { return .help(about: nil) }
-        let topic = text(word)
+        let topic = String(word: word)
         guard words.count == 1, manual(of: topic) != nil else {
-            throw UsageError("there is no command \(words.map(text).joined(separator: " ")); HELP shows all")
+            throw UsageError("there is no command \(words.map(String.init(word:)).joined(separator: " ")); HELP shows all")
         }
         return .help(about: topic)
     }
@@ -258,11 +263,9 @@ extension Command {
 
     private static func get(_ words: [[UInt8]]) throws(UsageError) -> Command {
         if words.count == 1 { return .get(key: words[0], showsVersion: false) }
-        guard words.count == 2, text(words[1]).uppercased() == "VERSION" else {
+        guard words.count == 2, String(word: words[1]).uppercased() == "VERSION" else {
             throw UsageError("usage: GET key [VERSION]")
         }
         return .get(key: words[0], showsVersion: true)
     }
-
-    static func text(_ word: [UInt8]) -> String { String(decoding: word, as: UTF8.self) }
 }

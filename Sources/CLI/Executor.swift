@@ -1,9 +1,15 @@
+import TorcBackups
 import TorcBase
 import TorcClient
+import TorcConsole
+import TorcFollowing
+import TorcMigration
 import TorcModel
 import TorcProtocol
 import TorcRestart
+import TorcRingAccess
 import TorcSetup
+import TorcSnapshot
 
 /// Carries out commands and prints what comes of them.
 struct Executor {
@@ -20,7 +26,7 @@ struct Executor {
 
     /// SELECT: later commands go to that database.
     mutating func select(_ arguments: ArraySlice<[UInt8]>) throws(UsageError) {
-        guard arguments.count == 1, let number = arguments.first.flatMap({ Int(Command.text($0)) }), let chosen = Database(number)
+        guard arguments.count == 1, let number = arguments.first.flatMap({ Int(String(word: $0)) }), let chosen = Database(number)
         else { throw UsageError("SELECT takes a database from 0 to \(Database.count - 1)") }
         var options: ClientOptions = client.options
         options.database = number
@@ -142,14 +148,14 @@ struct Executor {
     private func run(_ words: RESPCommand) throws(TorcError) -> ExitCode {
         let answer = try client.awaitAnswer(to: words, consistency: consistency)
         if printsJSON { printer.line(answer.text) }
-        if printsJSON, let error = answer.error { return Executor.code(of: error) }
+        if printsJSON, let error = answer.error { return ExitCode(error) }
         let reply = try TorcReply(answer)
         guard reply != .null else {
             if !printsJSON { printer.error("nothing is there") }
             return .keyNotFound
         }
         guard !printsJSON else { return .ok }
-        for line in ReplyLines.lines(of: reply, to: Command.text(words[0]).uppercased()) { printer.line(line) }
+        for line in ReplyLines.lines(of: reply, to: String(word: words[0]).uppercased()) { printer.line(line) }
         return .ok
     }
 
@@ -179,7 +185,7 @@ struct Executor {
 
     private static func code(of answer: Answer) -> ExitCode {
         if answer.isNotFound || answer.isConflict { return .keyNotFound }
-        return answer.error.map(code) ?? .ok
+        return answer.error.map(ExitCode.init) ?? .ok
     }
 
     /// Asks a node, and prints what it says: as it came, or in lines for people.
@@ -194,7 +200,7 @@ struct Executor {
         if printsJSON { printer.line(answer.text) }
         if let error = answer.error {
             if !printsJSON { printer.error(error.advised) }
-            return Executor.code(of: error)
+            return ExitCode(error)
         }
         if !printsJSON { printer.line(answer.response.value ?? []) }
         return .ok
@@ -219,12 +225,5 @@ struct Executor {
             printer.line(printsJSON ? report.json : Array(report.text.utf8))
         }
         return .ok
-    }
-
-    static func code(of error: TorcError) -> ExitCode {
-        switch error.code {
-        case .invalidRequest, .refused: .usage
-        case .busy, .unavailable, .outcomeUnknown, .closed: .unavailable
-        }
     }
 }

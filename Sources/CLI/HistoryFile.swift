@@ -1,4 +1,5 @@
 import Glibc
+import TorcSnapshot
 
 /// Where the lines that were typed are kept, readable by their owner only.
 enum HistoryFile {
@@ -19,7 +20,7 @@ enum HistoryFile {
 
     /// Not a line that may hold a password, though it is mistyped or is no command here.
     static func mayKeep(_ line: [UInt8]) -> Bool {
-        let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { Command.text($0).uppercased() }
+        let words = ((try? Words.split(line)) ?? line.split { $0 <= 0x20 }.map(Array.init)).map { String(word: $0).uppercased() }
         if ["AUTH", "HELLO", "MIGRATE"].contains(words.first) { return false }
         if words.contains(where: ["SETUSER", "DRYRUN", "AUTH", "-A"].contains) { return false }
         // Settings such as requirepass and masterauth, flags such as -password, and fields of JSON, wherever their value stands.

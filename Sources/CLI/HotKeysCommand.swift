@@ -1,6 +1,8 @@
 import TorcBase
 import TorcClient
+import TorcConsole
 import TorcProtocol
+import TorcRingAccess
 
 /// HOTKEYS: the busiest keys of the ring, as the dashboard shows them.
 enum HotKeysCommand {

@@ -1,5 +1,6 @@
 import Glibc
 import TorcClient
+import TorcConsole
 import TorcModel
 import TorcProtocol
 

@@ -1,4 +1,5 @@
 import TorcClient
+import TorcConsole
 
 /// How far what is under way in the ring has come, in a line, and how long it takes yet.
 struct MoveProgress {

@@ -1,3 +1,4 @@
+import TorcConsole
 import TorcFlags
 import TorcModel
 

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcClient
+import TorcConsole
 
 /// A plan as people read it.
 enum PlanTable {

@@ -3,6 +3,7 @@ import Glibc
 import TorcBase
 import TorcBench
 import TorcClient
+import TorcConsole
 import TorcFlags
 import TorcModel
 

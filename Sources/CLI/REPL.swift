@@ -1,5 +1,7 @@
 import Glibc
 import TorcClient
+import TorcConsole
+import TorcSnapshot
 
 /// Commands line by line.
 struct REPL {
@@ -39,7 +41,7 @@ struct REPL {
 
     private static func name(in line: [UInt8]) -> String {
         let name: [UInt8] = Array(line.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }.filter { !"\"'".utf8.contains($0) })
-        return Command.text(name).uppercased()
+        return String(word: name).uppercased()
     }
 
     /// - Returns: nil when the line says to end.

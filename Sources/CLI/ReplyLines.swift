@@ -1,5 +1,6 @@
 import TorcBase
 import TorcClient
+import TorcSnapshot
 
 /// The reply of a command, for people: an element a line, what belongs together beside each other, what is within something beneath it.
 ///

@@ -1,4 +1,5 @@
 import TorcClient
+import TorcConsole
 
 /// STATUS: shows how the ring is, or waits until it is as asked.
 struct StatusCommand {

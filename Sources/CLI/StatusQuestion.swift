@@ -1,3 +1,4 @@
+import TorcConsole
 import TorcFlags
 
 /// What STATUS is asked for, behind its name.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcClient
+import TorcConsole
 import TorcModel
 
 /// DATABASES: what each database holds and how it is used, and what that takes of each node.

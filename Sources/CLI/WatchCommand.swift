@@ -1,5 +1,6 @@
 import Glibc
 import TorcClient
+import TorcConsole
 
 /// WATCH: shows what is under way in the ring and how far it has come, until nothing is.
 struct WatchCommand {

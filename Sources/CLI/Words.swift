@@ -1,5 +1,7 @@
 import TorcBase
+import TorcConsole
 import TorcProtocol
+import TorcSnapshot
 
 /// Splits a line of the prompt into words as redis-cli does (`RESPInline`), and refuses a line that may mean something else.
 enum Words {

@@ -1,4 +1,6 @@
+import TorcConsole
 import TorcModel
+import TorcSnapshot
 
 /// The words of a command that writes, behind its name.
 struct WriteWords {

@@ -20,3 +20,8 @@ package struct RedisRequest: Equatable {
 
 /// An argument of a command.
 package func word(_ value: some LosslessStringConvertible) -> [UInt8] { Array(String(value).utf8) }
+
+extension String {
+    /// The text of an argument.
+    package init(word: [UInt8]) { self.init(decoding: word, as: UTF8.self) }
+}

@@ -1,3 +1,5 @@
+import TorcBackups
+import TorcConsole
 import TorcModel
 import XCTest
 
@@ -140,6 +142,21 @@ final class CommandTests: XCTestCase {
         }
         for ttl in ["0", "-1", "x", "1.2345", ".5", "5.", "99999999999999999999", "3153600001", "0.000"] {
             XCTAssertThrowsError(try parse("SET a b TTL \(ttl)"), ttl)
+        }
+    }
+
+    func test_backupAndRestore_takeTheirFilesAndFlags() throws {
+        XCTAssertEqual(try parse("backup a -rate 2MB"), .backup(BackupQuestion(files: ["a"], bytesPerSecond: 2_000_000)))
+        XCTAssertEqual(try parse("BACKUP -rate 2MB -"), .backup(BackupQuestion(files: ["-"], bytesPerSecond: 2_000_000)))
+        XCTAssertEqual(
+            try parse("backup b -since a -rate 0"), .backup(BackupQuestion(files: ["b"], bytesPerSecond: 0, since: "a")))
+        XCTAssertEqual(try parse("restore - -prefix 'a b'"), .restore(BackupQuestion(files: ["-"], prefix: "a b")))
+        XCTAssertEqual(try parse("restore a b -prefix c d"), .restore(BackupQuestion(files: ["a", "b", "d"], prefix: "c")))
+        XCTAssertEqual(try parse("restore -help"), .help(about: "RESTORE"))
+        for line in [
+            "backup", "backup a b", "backup a -prefix b", "restore", "restore a -rate", "restore a -since b", "restore - -",
+        ] {
+            XCTAssertThrowsError(try parse(line), line)
         }
     }
 }

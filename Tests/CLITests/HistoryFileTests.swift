@@ -23,4 +23,9 @@ final class HistoryFileTests: XCTestCase {
             XCTAssertTrue(HistoryFile.mayKeep(Array(line.utf8)), line)
         }
     }
+
+    func test_history_leavesOutAURLWithALogin() {
+        XCTAssertEqual(
+            ["import redis://:secret@a", "import redis://a"].map { HistoryFile.mayKeep(Array($0.utf8)) }, [false, true])
+    }
 }

@@ -1,3 +1,4 @@
+import TorcSnapshot
 import TorcClient
 import XCTest
 
@@ -15,9 +16,9 @@ final class ReplyLinesTests: XCTestCase {
 
     func test_pairs_standInColumns() {
         let reply = TorcReply.array([.array([.string([0x61]), .double(1.5)]), .array([.string([0x62, 0x62]), .integer(2)])])
-        XCTAssertEqual(ReplyLines.lines(of: reply).map(Command.text), ["a   1.5", "bb  2"])
+        XCTAssertEqual(ReplyLines.lines(of: reply).map(String.init(word:)), ["a   1.5", "bb  2"])
         let scan = TorcReply.array([.integer(0), .array(reply.elements.flatMap(\.elements))])
-        XCTAssertEqual(ReplyLines.lines(ofScan: scan).map(Command.text), ["0", "  a   1.5", "  bb  2"])
+        XCTAssertEqual(ReplyLines.lines(ofScan: scan).map(String.init(word:)), ["0", "  a   1.5", "  bb  2"])
     }
 
     func test_helpAndCompletion_knowCollections() {

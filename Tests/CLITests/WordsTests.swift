@@ -1,3 +1,5 @@
+import TorcSnapshot
+import TorcConsole
 import XCTest
 
 @testable import torc

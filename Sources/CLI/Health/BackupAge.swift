@@ -1,5 +1,7 @@
 import Glibc
 import TorcBackupFiles
+import TorcBackups
+import TorcConsole
 import TorcModel
 import TorcProtocol
 

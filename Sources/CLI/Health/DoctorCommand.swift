@@ -1,4 +1,5 @@
 import TorcBackupFiles
+import TorcConsole
 import TorcFlags
 import TorcProtocol
 

@@ -1,5 +1,6 @@
 import TorcBackupFiles
 import TorcClient
+import TorcConsole
 import TorcProtocol
 
 /// The findings of all nodes, and those that only a view of the whole ring gives.

@@ -1,7 +1,9 @@
 import TorcClient
+import TorcConsole
 import TorcModel
 import TorcProtocol
 import TorcRestart
+import TorcRingAccess
 
 /// Carries the questions of RESTART to a ring.
 struct RestartTarget: RestartedRing {

@@ -1,6 +1,7 @@
 import TorcBackupFiles
 import TorcBase
 import TorcClient
+import TorcConsole
 import TorcFlags
 import TorcModel
 import TorcProtocol

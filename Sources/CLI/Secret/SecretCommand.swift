@@ -1,9 +1,12 @@
 import Glibc
 import TorcBase
 import TorcClient
+import TorcConsole
 import TorcCrypto
+import TorcMigration
 import TorcModel
 import TorcProtocol
+import TorcSnapshot
 import TorcUV
 
 /// SECRET: makes a ring secret, shows which secrets the nodes accept, or changes them node by node (`SecretStep`).
@@ -166,7 +169,7 @@ struct SecretCommand {
         while true {
             do throws(TorcError) {
                 let answer = try carrier(of: order).awaitAnswer(to: JSONRequest(.secret(id: node, order: order.text)))
-                if let state = SecretState(Command.text(answer.response.value ?? [])) { return state }
+                if let state = SecretState(String(word: answer.response.value ?? [])) { return state }
                 throw answer.error ?? TorcError(.invalidRequest, "its answer is unreadable")
             } catch {
                 guard insists, error.denial == nil, ContinuousClock.now < end else { throw error }

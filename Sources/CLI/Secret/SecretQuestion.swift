@@ -1,3 +1,6 @@
+import TorcConsole
+import TorcSnapshot
+
 /// What follows SECRET.
 enum SecretQuestion: Equatable {
     case new(path: String)
@@ -6,7 +9,7 @@ enum SecretQuestion: Equatable {
 
     /// - Returns: nil where help is asked for.
     static func read(_ words: [[UInt8]]) throws(UsageError) -> SecretQuestion? {
-        let texts = words.map(Command.text)
+        let texts = words.map(String.init(word:))
         let flags = texts.filter { $0.hasPrefix("-") }.map { $0.drop { $0 == "-" } }
         let operands = texts.filter { !$0.hasPrefix("-") }
         if flags.contains("help") || flags.contains("h") { return nil }

@@ -1,3 +1,0 @@
-// Nearly every command prints, or ends with an exit code.
-@_exported import TorcConsole
-@_exported import TorcSnapshot
