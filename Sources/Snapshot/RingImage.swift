@@ -18,6 +18,8 @@ package final class RingImage {
 
         /// In Unix milliseconds.
         package var expiry: UInt64? { record.entry.expiry.map { max($0.milliseconds, 1) } }
+
+        package func isAlive(at time: UInt64) -> Bool { expiry ?? .max > time }
     }
 
     /// A key that this round has written or deleted.
@@ -26,14 +28,12 @@ package final class RingImage {
         package let key: Key?
         fileprivate let old: StoredRecord?
 
-        /// If so, a server that had the key may have removed it by its own clock.
-        package var hadExpiry: Bool { old?.entry.expiry != nil }
+        /// If it had one, a server may have removed the key by its own clock.
+        package var oldExpiry: UInt64? { old?.entry.expiry?.milliseconds }
     }
 
     private static let garbageBytesMin: Int = 64 << 20
 
-    /// Set once any hash has had a field with a TTL.
-    package private(set) var hasFieldExpiries: Bool = false
     /// About the size of all keys and values.
     package private(set) var liveBytes: Int = 0
     private let only: Database?
@@ -55,9 +55,6 @@ package final class RingImage {
 
     /// - Parameter only: nil means all databases.
     package init(only: Database?) throws(CLIError) { (self.only, file) = (only, try RecordFile()) }
-
-    /// Those that have keys.
-    package var databases: [Int] { keys.indices.filter { !keys[$0].isEmpty } }
 
     private static func fingerprint(_ name: [UInt8], in slot: Slot) -> Fingerprint { KeyName(slot.index, name).fingerprint }
 
@@ -81,7 +78,6 @@ package final class RingImage {
         func replace(_ old: Place?) throws(CLIError) -> Place? {
             let entry: Entry? = try change { () throws(CLIError) in try old.map(file.read)?.entry }
             let place: Place? = entry.map { file.add(name, $0, in: slot) }
-            if entry?.content.head?.hasExpiringFields == true { hasFieldExpiries = true }
             liveBytes += (place?.count ?? 0) - (old?.count ?? 0)
             return place
         }
@@ -122,7 +118,7 @@ package final class RingImage {
 
     // MARK: Reading
 
-    package func has(_ key: KeyName) -> Bool { keys[key.database][key.fingerprint] != nil }
+    private func has(_ key: KeyName) -> Bool { keys[key.database][key.fingerprint] != nil }
 
     package func forEachKey(_ body: (Key) throws(CLIError) -> Void) throws(CLIError) {
         for places in keys {

@@ -128,17 +128,33 @@ class Sizes(Base):
 class Checks(Base):
     def test_a_server_that_cannot_take_the_keys_keeps_its_own(self):
         run(self.node, "RPUSH list a", ("SET", "large", "x" * 5_000_000), ("FUNCTION", "LOAD", LIBRARY), database=3)
+        run(self.node, "SET list 1", "SET last 1", database=0)
+        run(self.node, "SET other 1", database=1)
         for name, options, login, reason in (
             ("redis", ["--databases", "2"], "", "--databases 4"),
             ("redis", ["--maxmemory", "4mb"], "", "has a maxmemory of"),
             ("redis-6.2", [], "", "functions, which needs Redis 7"),
             ("valkey", ["--rename-command", "RESTORE", "hidden"], "", "unknown command"),
             ("debian", ["--user", *"mover on >pw ~* +@all -restore".split()], "mover:pw@", "NOPERM"),
+            ("debian", ["--user", *"mover on >pw ~l* +@all".split()], "mover:pw@", "NOPERM"),
+            ("debian", ["--user", *"mover on >pw ~* +@all -multi".split()], "mover:pw@", "refuses MULTI"),
         ):
             with self.subTest(reason):
                 run(server := self.source(*options, name=name), "SET own 1")
                 self.assertRegex(self.torc("export", url(server, login), "-flush", code=2), f"{reason}.*nothing was changed")
                 self.assertEqual(run(server, "KEYS *"), [[b"own"]])
+
+    def test_a_server_that_is_full_or_closes_idle_connections_gets_its_copy(self):
+        run(self.node, ("SET", "large", "x" * 300_000), ("FUNCTION", "LOAD", LIBRARY))
+        run(server := self.source("--timeout", "1"), "SETRANGE own 9000000 x", "CONFIG SET maxmemory 8mb")
+        follower = self.export_and_follow(server, "-flush", "-rate", "100KB")
+        with connect(server) as idle:
+            listed = b"id=%d " % idle.execute_command("CLIENT", "ID")
+            until(lambda: listed not in run(server, "CLIENT LIST")[0], 30, "the server closes an idle connection")
+        self.await_round(server)
+        follower.stop()
+        self.assert_equal_to(server)
+        self.assertEqual(run(server, "FCALL answer 0"), [42])
 
     def test_merge_keeps_the_servers_other_keys_also_through_a_flush_of_the_ring(self):
         run(server := self.source(), "SET own 1", "RPUSH shared theirs", ("FUNCTION", "LOAD", LIBRARY))

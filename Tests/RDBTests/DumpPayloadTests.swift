@@ -56,6 +56,14 @@ final class DumpPayloadTests: XCTestCase {
         }
     }
 
+    func test_decode_bitmapWithRuns_hasTheirBits_unlessAContainerRepeats() {
+        let start = "0100000000000000 00000000"
+        let runs = bytes("21 04 1f \(start) 3b300000 01 00001400 0200 0100 0100 0600 1200")
+        XCTAssertEqual(decode(sealed(runs, version: 17)), .success(.string([0x63, 0xFF, 0xFF, 0x80])))
+        let twice = bytes("21 04 25 \(start) 3b300100 03 00000000 00000000 0100 0100 0000 0100 0200 0000")
+        XCTAssertEqual(decode(sealed(twice, version: 17)), .failure(.damaged("a bitmap has an invalid form")))
+    }
+
     func test_decode_hashWithExpiries_hasTheirTimes() {
         let expected = RDBValue.expiringHash(strings("a", "b"), expiries: [5])
         let cases: [(body: String, version: UInt16)] = [

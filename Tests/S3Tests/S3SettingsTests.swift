@@ -43,6 +43,11 @@ final class S3SettingsTests: XCTestCase {
         }
     }
 
+    func test_sourceProfileWithoutKeys_isRefused_insteadOfAnotherIdentity() {
+        let text = "[default]\nrole_arn = r\nsource_profile = typo\naws_access_key_id = a\naws_secret_access_key = b\n"
+        XCTAssertThrowsError(try settings(file: text)) { XCTAssertTrue("\($0)".contains("source_profile")) }
+    }
+
     /// Choosing a source sends nothing.
     func test_metadataService_isChosenOnlyIfAVariableOrTheProfileAsks() throws {
         XCTAssertThrowsError(try settings([:])) { XCTAssertTrue("\($0)".contains("no credentials")) }

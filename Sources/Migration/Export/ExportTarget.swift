@@ -14,18 +14,23 @@ final class ExportTarget {
     }
 
     private static let pipelineBytes: Int = 4 << 20
+    /// A server with a `timeout` closes an idle connection.
+    private static let pingAfter: Duration = .milliseconds(500)
 
     let server: SourceServer
     let isRedis6: Bool
     private let commands: KeyCommands
-    private let info: [String: String]
+    /// The server's count when the copy began.
+    private var evictedKeys: String?
+    private var usedAt: ContinuousClock.Instant = .now
     private var pipeline: [Write] = []
     private var (database, pipelinedBytes): (Int, Int) = (0, 0)
     private var failedDeltas: Set<KeyName> = []
     private var libraryNames: Set<[UInt8]> = []
 
     init(_ server: SourceServer) throws(CLIError) {
-        (self.server, info) = (server, try server.ask(RedisRequest("INFO")).infoFields)
+        self.server = server
+        let info: [String: String] = try server.ask(RedisRequest("INFO")).infoFields
         let version: [Int] = (info["redis_version"] ?? "").split(separator: ".").compactMap { Int($0) }
         guard version.isEmpty || !version.lexicographicallyPrecedes([6, 2]) else {
             throw .refused(
@@ -39,56 +44,34 @@ final class ExportTarget {
 
     // MARK: Checking
 
-    /// Throws if the server could not take these keys and libraries. It changes nothing.
-    func check(_ image: RingImage, libraries: [[UInt8]], flush: RedisRequest?) throws(CLIError) {
-        func refuse(_ reason: String) -> CLIError { .refused("\(name) \(reason); nothing was changed") }
-        if let last = image.databases.last, (try? server.exchange([], in: last)) == nil {
-            throw refuse("has no database \(last): start it with --databases \(last + 1)")
+    /// Checks that the server can take a copy, and only then gives it the libraries and flushes it.
+    /// - Parameter libraries: nil leaves the server's as they are.
+    func prepare(
+        for image: RingImage, at time: UInt64, libraries: [[UInt8]]?, keepsOthers: Bool, flush: (request: RedisRequest, database: Int)?
+    ) throws(CLIError) {
+        guard !isRedis6 || libraries?.isEmpty != false else {
+            throw .refused("\(name) cannot hold the ring's functions, which needs Redis 7; nothing was changed")
         }
-        if let limit = info["maxmemory"].flatMap({ UInt64($0) }), limit > 0, limit < image.liveBytes {
-            throw refuse("has a maxmemory of \(Amount.bytes(limit)), and the keys take \(Amount.bytes(UInt64(image.liveBytes)))")
+        let check: ExportCheck = try ExportCheck(of: image, at: time, by: commands, for: server)
+        // The connection has been idle for as long as it took to read the ring.
+        try server.reconnect()
+        try check.run(flush: flush?.request)
+        // Libraries can be checked only by loading them, so they come before the flush, unless the server is too full.
+        var late: [[UInt8]]?
+        do throws(CLIError) { if let libraries { try setLibraries(libraries, keepsOthers: keepsOthers) } } catch {
+            guard flush != nil, error.message.split(separator: " ").contains("OOM") else { throw error }
+            late = libraries
         }
-        var needed: [String: RedisRequest] = [:]
-        try image.forEachKey { key throws(CLIError) in
-            let value: RDBValue = try image.value(of: key)
-            for command in commands.names(for: value, expires: key.expiry != nil) where needed[command] == nil {
-                needed[command] = Self.probe(command, key.name.bytes)
-            }
-        }
-        if image.hasFieldExpiries, try refusal(of: [Self.probe("HPEXPIREAT", [])])?.hasPrefix("ERR unknown") == true {
-            throw refuse("cannot hold hash fields that expire, which needs Redis 7.4 or Valkey 9")
-        }
-        if isRedis6, !libraries.isEmpty { throw refuse("cannot hold the ring's functions, which needs Redis 7") }
-        if let text = try refusal(of: needed.values + [flush].compactMap { $0 }) { throw refuse("says: \(text)") }
+        if let flush { _ = try server.ask(flush.request, in: flush.database) }
+        if let late { try setLibraries(late, keepsOthers: keepsOthers) }
+        evictedKeys = try countEvictedKeys()
     }
 
-    /// Only the number of its arguments, and its key, matter.
-    private static func probe(_ command: String, _ key: [UInt8]) -> RedisRequest {
-        let count: Int =
-            switch command {
-            case "DEL": 0
-            case "PEXPIREAT", "SET", "XSETID": 1
-            default: 4
-            }
-        return RedisRequest(words: [word(command), key] + Array(repeating: word(1), count: count))
-    }
+    private func countEvictedKeys() throws(CLIError) -> String? { try server.ask(RedisRequest("INFO stats")).infoFields["evicted_keys"] }
 
-    /// A server checks the commands of a transaction when it queues them: that it has them, may write, and allows them to this user.
-    /// - Returns: the first refusal, except for a lack of memory, which a flush ends.
-    private func refusal(of probes: [RedisRequest]) throws(CLIError) -> String? {
-        guard try server.exchange([RedisRequest("MULTI"), RedisRequest("DISCARD")], in: 0).allSatisfy({ $0.errorText == nil })
-        else {
-            // A user who may only begin a transaction is now in one.
-            try server.reconnect()
-            return nil
-        }
-        return try server.exchange([RedisRequest("MULTI")] + probes + [RedisRequest("DISCARD")], in: 0).compactMap(\.errorText)
-            .first { !$0.hasPrefix("OOM") }
-    }
-
-    /// Throws if the server has evicted keys since the export began.
+    /// Throws if the server has evicted keys since the copy began.
     func checkEvictions() throws(CLIError) {
-        guard try server.ask(RedisRequest("INFO stats")).infoFields["evicted_keys"] != info["evicted_keys"] else { return }
+        guard try countEvictedKeys() != evictedKeys else { return }
         throw .refused("\(name) has evicted keys, so its copy is incomplete: raise its maxmemory, and export again")
     }
 
@@ -98,6 +81,8 @@ final class ExportTarget {
     func setLibraries(_ texts: [[UInt8]], keepsOthers: Bool) throws(CLIError) {
         guard !isRedis6 || !texts.isEmpty else { return }
         guard keepsOthers else {
+            // A server that refuses this to the user, or lacks it, has got no library from here.
+            guard !texts.isEmpty else { return _ = try server.exchange([RedisRequest("FUNCTION FLUSH")], in: 0) }
             return _ = try server.ask(RedisRequest("FUNCTION RESTORE", DumpPayload.encode(libraries: texts), word("FLUSH")))
         }
         let names: [[UInt8]] = try texts.map { text throws(CLIError) in
@@ -117,7 +102,7 @@ final class ExportTarget {
     /// The key has no TTL while its delta is applied. If it has expired here already, PERSIST says so.
     func send(_ delta: [RedisRequest], of change: RingImage.Change) throws(CLIError) {
         let key: KeyName = change.name
-        if change.hadExpiry {
+        if change.oldExpiry != nil {
             try add(Write(request: RedisRequest("PERSIST", key.bytes), repairable: key, refused: .integer(0)), key.database)
         }
         let expiry: [RedisRequest] = change.key?.expiry.map { [RedisRequest("PEXPIREAT", key.bytes, word($0))] } ?? []
@@ -132,6 +117,12 @@ final class ExportTarget {
         if database != self.database || pipelinedBytes >= Self.pipelineBytes { try drain() }
         pipeline.append(write)
         (self.database, pipelinedBytes) = (database, pipelinedBytes + write.request.bytes.count)
+    }
+
+    func keepAlive() throws(CLIError) {
+        guard .now - usedAt >= Self.pingAfter else { return }
+        _ = try server.exchange([RedisRequest("PING")], in: database)
+        usedAt = .now
     }
 
     /// Returns when the server has all that was sent.
@@ -154,7 +145,7 @@ final class ExportTarget {
             }
         } catch {
             throw CLIError(
-                message: "\(error.message); its copy is incomplete: export again with -flush or -merge", code: error.code)
+                message: "\(error.message); its copy is incomplete: export again with -flush", code: error.code)
         }
     }
 }

@@ -23,6 +23,8 @@ package final class LiveExport {
     private let printer: Printer
     /// Nil until the first copy.
     private var image: RingImage?
+    /// In Unix milliseconds. Keys that had expired by then were not sent.
+    private var copiedAt: UInt64 = 0
     private var scripts: [[UInt8]] = []
     private var haveFunctionsChanged: Bool = false
     private var announced: String = ""
@@ -58,19 +60,19 @@ package final class LiveExport {
     /// - Returns: the number of its cut.
     private func copy() throws(CLIError) -> UInt64 {
         let (new, reader): (RingImage, CutReader) = try read()
-        let libraries: [[UInt8]] = only == nil ? try ring.libraries() : []
+        copiedAt = reader.time.milliseconds
         let flush: RedisRequest? = options.flushes && image == nil ? RedisRequest(only == nil ? "FLUSHALL" : "FLUSHDB") : nil
-        try target.check(new, libraries: libraries, flush: flush)
-        // Libraries can be checked only by loading them, so they come before the flush.
-        if only == nil { try target.setLibraries(libraries, keepsOthers: options.merges) }
-        if let flush { _ = try target.server.ask(flush, in: Int(only?.number ?? 0)) }
+        try target.prepare(
+            for: new, at: copiedAt, libraries: only == nil ? try ring.libraries() : nil, keepsOthers: options.merges,
+            flush: flush.map { ($0, Int(only?.number ?? 0)) })
         try exchange(&image, with: new)?.forEachName { name throws(CLIError) in
-            if !new.has(name) { try target.send(RedisRequest("UNLINK", name.bytes), in: name.database) }
+            if try new.key(name)?.isAlive(at: copiedAt) != true { try target.send(RedisRequest("UNLINK", name.bytes), in: name.database) }
         }
         var count: Int = 0
         try new.forEachKey { key throws(CLIError) in
             guard !Interruption.isRequested else { throw interruption }
-            if key.expiry ?? .max > reader.time.milliseconds { count += 1 }
+            guard key.isAlive(at: copiedAt) else { return }
+            count += 1
             try target.send(key, of: new)
         }
         try finishRound()
@@ -121,6 +123,7 @@ package final class LiveExport {
                 (bytes, sent) = (0, point)
             }
             if let sent { announce(sent) }
+            try target.keepAlive()
         }
         try target.checkEvictions()
         printer.line("\(target.name) has every write that the ring had acknowledged at the stop")
@@ -155,6 +158,7 @@ package final class LiveExport {
         guard let image else { return }
         try image.forEachChange { change throws(CLIError) in
             guard let key = change.key else {
+                guard change.oldExpiry ?? .max > copiedAt else { return }
                 return try target.send(RedisRequest("UNLINK", change.name.bytes), in: change.name.database)
             }
             guard let delta = try image.delta(of: change, hasStreamCounters: !target.isRedis6) else {

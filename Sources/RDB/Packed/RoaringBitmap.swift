@@ -12,19 +12,23 @@ enum RoaringBitmap {
     /// The string in which GETBIT finds the same bits.
     static func string(of bytes: UnsafeRawBufferPointer, count: Int) throws(RDBError) -> [UInt8] {
         var (input, string): (ByteCursor, [UInt8]) = (ByteCursor(bytes), Array(repeating: 0, count: count))
-        for _ in 0..<(try input.littleEndian(UInt64.self)) {
+        let buckets: UInt64 = try input.littleEndian(UInt64.self)
+        if buckets > 0 {
             // No string is long enough for a value of more than 32 bits.
-            guard try input.littleEndian(UInt32.self) == 0 else { throw invalid }
-            try read(&input) { bit throws(RDBError) in
-                guard bit / 8 < count else { throw invalid }
-                string[bit / 8] |= 0x80 >> (bit % 8)
+            guard buckets == 1, try input.littleEndian(UInt32.self) == 0 else { throw invalid }
+            try read(&input) { bits throws(RDBError) in
+                guard bits.upperBound / 8 < count else { throw invalid }
+                for index in bits.lowerBound / 8...bits.upperBound / 8 {
+                    string[index] |= 0xFF >> max(bits.lowerBound - 8 * index, 0) & 0xFF << max(8 * index + 7 - bits.upperBound, 0)
+                }
             }
         }
         guard input.remaining == 0 else { throw invalid }
         return string
     }
 
-    private static func read(_ input: inout ByteCursor, _ set: (Int) throws(RDBError) -> Void) throws(RDBError) {
+    /// Containers and runs must ascend, so the work is bounded by the input and the string.
+    private static func read(_ input: inout ByteCursor, _ set: (ClosedRange<Int>) throws(RDBError) -> Void) throws(RDBError) {
         let cookie: UInt32 = try input.littleEndian(UInt32.self)
         let hasRuns: Bool = cookie & 0xFFFF == 12_347
         guard hasRuns || cookie == 12_346 else { throw invalid }
@@ -32,10 +36,14 @@ enum RoaringBitmap {
         let runFlags: UnsafeRawBufferPointer = try input.bytes(hasRuns ? (count + 7) / 8 : 0)
         var heads: ByteCursor = ByteCursor(try input.bytes(4 * count))
         if !hasRuns || count >= 4 { try input.skip(4 * count) }
+        var previousBase: Int = -1
         for index in 0..<count {
             let (base, size): (Int, Int) = (
                 Int(try heads.littleEndian(UInt16.self)) << 16, Int(try heads.littleEndian(UInt16.self)) + 1
             )
+            guard base > previousBase else { throw invalid }
+            previousBase = base
+            func setOne(_ value: Int) throws(RDBError) { try set(base + value...base + value) }
             if hasRuns, runFlags[index / 8] >> (index % 8) & 1 == 1 {
                 var end: Int = 0
                 for _ in 0..<(try input.littleEndian(UInt16.self)) {
@@ -44,13 +52,13 @@ enum RoaringBitmap {
                     )
                     guard start >= end, start + more < 1 << 16 else { throw invalid }
                     end = start + more + 1
-                    for value in start..<end { try set(base + value) }
+                    try set(base + start...base + start + more)
                 }
             } else if size <= 4_096 {
-                for _ in 0..<size { try set(base + Int(input.littleEndian(UInt16.self))) }
+                for _ in 0..<size { try setOne(Int(input.littleEndian(UInt16.self))) }
             } else {
                 let bits: UnsafeRawBufferPointer = try input.bytes(8_192)
-                for value in 0..<(1 << 16) where bits[value / 8] >> (value % 8) & 1 == 1 { try set(base + value) }
+                for value in 0..<(1 << 16) where bits[value / 8] >> (value % 8) & 1 == 1 { try setOne(value) }
             }
         }
     }
