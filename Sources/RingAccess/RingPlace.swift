@@ -28,7 +28,7 @@ package struct RingPlace {
             throw CLIError(error)
         }
         id = status.ring.first { $0.name == "id" }?.value ?? ""
-        isStandby = status.ring.contains { $0.name == "standby_of" }
+        isStandby = status.isOfStandby
         let others = status.nodes.filter { $0.liveness == "alive" }.compactMap { NodeAddress($0.addr) }
         self.servers = servers + others.filter { !servers.contains($0) }
         let leaderID: String? = status.ring.first { $0.name == "leader" }?.value
@@ -60,11 +60,11 @@ package struct RingPlace {
         return status.ring.contains { $0.name == "id" && $0.value == id } ? status : nil
     }
 
+    /// Nil if no node answers.
+    package func currentStatus() -> TorcStatus? { servers.lazy.compactMap { status(at: $0, patience: timeout) }.first }
+
     /// About the size of all keys and values now; 0 if no node says.
-    package func dataBytes() -> UInt64 {
-        let found: TorcStatus? = servers.lazy.compactMap { status(at: $0, patience: timeout) }.first
-        return found?.databases.reduce(0) { $0 &+ $1.bytes } ?? 0
-    }
+    package func dataBytes() -> UInt64 { currentStatus()?.databases.reduce(0) { $0 &+ $1.bytes } ?? 0 }
 
     /// Whether a client without a login may read any key.
     package func isReadableByAnyone() throws(CLIError) -> Bool {
@@ -103,4 +103,8 @@ package struct RingPlace {
     package func connectAsRedis(on loop: Loop? = nil) -> RingLine {
         RingLine(servers, login, patience: max(timeout, .seconds(30)), speaking: .resp, on: loop)
     }
+}
+
+extension TorcStatus {
+    package var isOfStandby: Bool { ring.contains { $0.name == "standby_of" } }
 }

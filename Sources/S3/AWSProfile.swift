@@ -73,7 +73,9 @@ struct AWSProfile {
 
     private func namedSource() throws(S3Error) -> CredentialSource? {
         if let profile = self["source_profile"] {
-            guard let keys = try keys(of: profile) else { throw S3Error("source_profile must name a profile that has aws_access_key_id") }
+            guard let keys = try keys(of: profile) else {
+                throw S3Error("source_profile must name a profile that has aws_access_key_id")
+            }
             return keys
         }
         switch self["credential_source"] {

@@ -179,6 +179,16 @@ class Failures(Case):
         self.assertEqual(self.follower.end(signal.SIGTERM), 3)
         self.assertIn("stopped without the ring's last writes", self.follower.text)
 
+    def test_neither_a_stop_nor_a_start_vouches_for_a_damaged_snapshot(self):
+        self.start()
+        with stopped(self.follower):
+            os.truncate(max(self.archive.glob("snapshot-*")), 100)
+            os.kill(self.follower.pid, signal.SIGTERM)
+        self.assertEqual(self.follower.process.wait(60), 3, self.follower.text)
+        self.follower.start()
+        self.follower.await_text("follows the ring")
+        self.assertEqual(self.restored(self.archive, "-at", "latest"), {})
+
     def test_an_archive_outlasts_a_new_password_and_says_why_it_waits_after_a_promotion(self):
         client, file = self.enterContext(connect(self.ring.nodes[0])), self.folder / "password"
         file.touch(0o600)

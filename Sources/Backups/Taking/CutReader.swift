@@ -36,15 +36,21 @@ package final class CutReader {
     /// As `read`, for a backup.
     /// - Returns: `BackupReader.branches`.
     package func read(since older: OlderBackup?, onStart: () -> Void) throws(CLIError) -> [Lineage.Branch?] {
-        var before: SlotLineages?
-        try read { () throws(CLIError) in
-            before = try source.lineages()
-            olderVersions = before.flatMap { older?.versions(in: $0) }
-            onStart()
+        while true {
+            var before: SlotLineages?
+            try read { () throws(CLIError) in
+                before = try source.lineages()
+                olderVersions = before.flatMap { older?.versions(in: $0) }
+                onStart()
+            }
+            let after: SlotLineages = try source.lineages()
+            func isRepaired(_ slot: Slot) -> Bool { before?[slot].branches.last.map(after[slot].includes) == false }
+            // A slot that was repaired meanwhile continues neither the older backup, nor can the next continue this one.
+            if older == nil || !Slot.all.contains(where: isRepaired) {
+                return Slot.all.map { isRepaired($0) ? nil : after[$0].branches.last }
+            }
+            RingConfiguration.warn("the ring's history has changed during the backup; starting over")
         }
-        let after: SlotLineages = try source.lineages()
-        // A slot that was repaired meanwhile has no history that the next backup could continue.
-        return Slot.all.map { before?[$0].branches.last.map(after[$0].includes) == false ? nil : after[$0].branches.last }
     }
 
     /// - Parameter onStart: is called before the first slot of each attempt.

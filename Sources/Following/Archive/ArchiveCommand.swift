@@ -13,7 +13,7 @@ package final class ArchiveCommand {
     private static let segmentSpan: Duration = .seconds(2)
     /// An object store bills each request. So there, an idle archive stores a segment less often, and checks its files less often.
     private static let idleSpanInS3: Duration = .seconds(120)
-    private static let auditSeconds: (folder: UInt32, s3: UInt32) = (5, 60)
+    private static let auditSpan: (folder: Duration, s3: Duration) = (.seconds(5), .seconds(60))
     /// How long a stop waits for the ring's last writes.
     private static let stopPatience: Duration = .seconds(10)
     private static let retainEvery: Duration = .seconds(60)
@@ -76,7 +76,7 @@ package final class ArchiveCommand {
         let tap: FeedTap = try FeedTap(of: place, from: writer.progress, filter: filter, into: queue)
         let files: Archive = try Archive(options.folder, in: BackupStore(keyFile: options.backup.keyFile))
         let audit: AuditThread = try AuditThread(
-            ArchiveAudit(files, ring: place.id), every: lock == nil ? Self.auditSeconds.s3 : Self.auditSeconds.folder)
+            ArchiveAudit(files, ring: place.id), every: lock == nil ? Self.auditSpan.s3 : Self.auditSpan.folder)
         defer { job?.cancel() }
         return try Interruption.watch { () throws(CLIError) in
             while !Interruption.isRequested {
@@ -85,21 +85,28 @@ package final class ArchiveCommand {
                 if writer.isFull || writer.hasChunks && .now >= (writer.isSettled ? idleFlushAt : flushAt) { try flush() }
                 tap.noteStored(writer.storedProgress)
                 guard writer.ownsFolder else { continue }
-                if let problem = audit.problem(with: writer.claim) {
-                    printer.error("\(options.folder) cannot restore the present, so a new snapshot is needed: \(problem)")
-                    writer.dropSnapshot()
-                    needSnapshot()
-                }
+                if case .success(let problem)? = audit.finding(for: writer.claim) { onAudit(finding: problem) }
                 try superviseSnapshots()
                 if .now >= reportAt { try Background.start(report()) }
                 if chunk == nil || !writer.hasChunks { tidy() }
             }
-            return try stop(after: tap)
+            return try stop(after: tap, audit)
+        }
+    }
+
+    private func onAudit(finding problem: String?) {
+        if let problem {
+            printer.error("\(options.folder) cannot restore the present, so a new snapshot is needed: \(problem)")
+            writer.dropSnapshot()
+            needSnapshot()
+        } else if let time = writer.latestTime, !exchange(&isRestorable, with: true) {
+            printer.line("\(options.folder) can restore \(time.rfc3339), and follows the ring")
+            reportAt = .now
         }
     }
 
     /// Stores the feed up to a point that has every write acknowledged before now.
-    private func stop(after tap: FeedTap) throws(CLIError) -> ExitCode {
+    private func stop(after tap: FeedTap, _ audit: AuditThread) throws(CLIError) -> ExitCode {
         let (end, present): (ContinuousClock.Instant, Monitor<UInt64>) = (.now + Self.stopPatience, Monitor(.max))
         try Background.start { [place] in
             if let cut = try? SlotSource(place.connect()).presentCut() { present.withLock { $0 = cut } }
@@ -116,6 +123,9 @@ package final class ArchiveCommand {
             let reach: String =
                 writer.catalog.windows.last.map { "reaches to \($0.times.upperBound.rfc3339)" } ?? "has no snapshot yet"
             throw CLIError(message: "stopped without the ring's last writes; the archive \(reach)", code: .unavailable)
+        }
+        if let claim = writer.claim, let problem = try audit.problem(with: claim) {
+            throw CLIError(message: "stopped, and \(options.folder) cannot restore the present: \(problem)", code: .unavailable)
         }
         report()()
         printer.line("stopped; the archive reaches to \(time.rfc3339)")
@@ -135,11 +145,9 @@ package final class ArchiveCommand {
 
     private func flush() throws(CLIError) {
         flushAt = .now + Self.segmentSpan
-        idleFlushAt = lock == nil ? .now + Self.idleSpanInS3 : flushAt
+        // Writes to skipped databases look like idle time, but fill the nodes' backlog.
+        idleFlushAt = lock == nil && filter.skipped.isEmpty ? .now + Self.idleSpanInS3 : flushAt
         try persistently(writer.flush)
-        guard let time = writer.latestTime, !exchange(&isRestorable, with: true) else { return }
-        printer.line("\(options.folder) can restore \(time.rfc3339), and follows the ring")
-        reportAt = .now
     }
 
     /// - Returns: the request that tells the ring how far the archive reaches. While nothing changes, that is the present.

@@ -40,8 +40,7 @@ final class FeedClient {
     private var replyBytes: Int = 0
     /// Why the latest request that failed did so.
     private(set) var trouble: String?
-    /// What the latest answer has said.
-    private(set) var isOfStandby: Bool = false
+    var isOfStandby: Bool { place.currentStatus()?.isOfStandby == true }
 
     init(_ place: RingPlace) { (self.place, nodes) = (place, place.servers.map(Node.init)) }
 
@@ -95,7 +94,6 @@ final class FeedClient {
         do throws(CLIError) {
             let reply: FeedReply = try exchange(request, with: node)
             learn(of: reply.nodes)
-            isOfStandby = reply.isOfStandby
             return reply
         } catch {
             guard error.isPassing else { throw error }

@@ -115,6 +115,8 @@ package final class StandbyCommand {
             }
             if chunk.isStart {
                 tap.noteStored(chunk.progress)
+                // During the download, the ring would take the last batch for an abandoned one.
+                try ring.update { ($0.stepCount, $0.stepsDone) = (0, 0) }
                 guard let end = try copy(beside: tap), let mask = ring.state?.mask else { return }
                 (chunk, batch) = (end, MirrorBatch(mask: mask))
             }

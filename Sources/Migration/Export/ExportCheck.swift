@@ -45,7 +45,9 @@ struct ExportCheck {
     func run(flush: RedisRequest?) throws(CLIError) {
         let select: [RedisRequest] = [RedisRequest("SELECT", word(lastDatabase)), RedisRequest("SELECT 0")]
         if lastDatabase > 0, let text = try server.exchange(select, in: 0).first?.errorText {
-            throw refusal(text.hasPrefix("ERR") ? "has no database \(lastDatabase): start it with --databases \(lastDatabase + 1)" : "says: \(text)")
+            throw refusal(
+                text.hasPrefix("ERR")
+                    ? "has no database \(lastDatabase): start it with --databases \(lastDatabase + 1)" : "says: \(text)")
         }
         let memory: [String: String] = try server.ask(RedisRequest("INFO memory")).infoFields
         let needed: UInt64 = UInt64(bytes) + UInt64(memory["used_memory_startup"].flatMap { UInt32($0) } ?? 0)

@@ -47,7 +47,8 @@ final class ExportTarget {
     /// Checks that the server can take a copy, and only then gives it the libraries and flushes it.
     /// - Parameter libraries: nil leaves the server's as they are.
     func prepare(
-        for image: RingImage, at time: UInt64, libraries: [[UInt8]]?, keepsOthers: Bool, flush: (request: RedisRequest, database: Int)?
+        for image: RingImage, at time: UInt64, libraries: [[UInt8]]?, keepsOthers: Bool,
+        flush: (request: RedisRequest, database: Int)?
     ) throws(CLIError) {
         guard !isRedis6 || libraries?.isEmpty != false else {
             throw .refused("\(name) cannot hold the ring's functions, which needs Redis 7; nothing was changed")
@@ -67,7 +68,9 @@ final class ExportTarget {
         evictedKeys = try countEvictedKeys()
     }
 
-    private func countEvictedKeys() throws(CLIError) -> String? { try server.ask(RedisRequest("INFO stats")).infoFields["evicted_keys"] }
+    private func countEvictedKeys() throws(CLIError) -> String? {
+        try server.ask(RedisRequest("INFO stats")).infoFields["evicted_keys"]
+    }
 
     /// Throws if the server has evicted keys since the copy began.
     func checkEvictions() throws(CLIError) {

@@ -66,7 +66,9 @@ package final class LiveExport {
             for: new, at: copiedAt, libraries: only == nil ? try ring.libraries() : nil, keepsOthers: options.merges,
             flush: flush.map { ($0, Int(only?.number ?? 0)) })
         try exchange(&image, with: new)?.forEachName { name throws(CLIError) in
-            if try new.key(name)?.isAlive(at: copiedAt) != true { try target.send(RedisRequest("UNLINK", name.bytes), in: name.database) }
+            if try new.key(name)?.isAlive(at: copiedAt) != true {
+                try target.send(RedisRequest("UNLINK", name.bytes), in: name.database)
+            }
         }
         var count: Int = 0
         try new.forEachKey { key throws(CLIError) in

@@ -183,6 +183,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case continueBranches = "continue-branches"
     case overlookChosenCopies = "overlook-chosen-copies"
     case awaitUndonePositions = "await-undone-positions"
+    case awaitFutureMarks = "await-future-marks"
     case keepFutureWrites = "keep-future-writes"
     case releaseUnstoredEntries = "release-unstored-entries"
     case trimFeedTail = "trim-feed-tail"

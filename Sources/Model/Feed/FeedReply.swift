@@ -13,9 +13,6 @@ package struct FeedReply: Equatable, Sendable {
     /// If the request has no position: all shards of the ring, each at the last entry that the node has committed.
     package var shards: [FeedPosition] = []
 
-    /// A standby writes no marks, so its followers get no further.
-    package var isOfStandby: Bool = false
-
     package init() {}
 }
 
@@ -25,7 +22,6 @@ extension FeedReply: WireFormat {
         writer.write(nodes)
         writer.write(answers)
         writer.write(shards)
-        writer.write(isOfStandby)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
@@ -33,6 +29,5 @@ extension FeedReply: WireFormat {
         nodes = try reader.readArray(elementBytesMin: 6)
         answers = try reader.readArray(elementBytesMin: 1)
         shards = try reader.readArray(elementBytesMin: FeedPosition.wireBytes)
-        isOfStandby = try reader.readBool()
     }
 }

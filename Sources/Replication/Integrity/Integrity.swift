@@ -85,6 +85,7 @@ package final class Integrity: ReplicationPart {
         replicator.noteChange()
         replicator.markProgress(of: replica)
         attend(replica)
+        if replica.leadership != nil { delegate?.onResume(of: replica) }
     }
 
     /// Accepts the table as correct: its tallies, checksums and the digests of large values are computed from what is there.

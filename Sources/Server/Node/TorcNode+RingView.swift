@@ -98,7 +98,6 @@ extension TorcNode: RingView {
         guard let ring = ringNode.ringID, ringNode.replicator.knowsAllShards else { return nil }
         var reply: FeedReply = ringNode.service.feed.reply(to: request)
         (reply.ring, reply.nodes) = (ring.description, nodes.filter { $0.status != .down }.map(\.address))
-        reply.isOfStandby = ringNode.service.parameters.standby == .yes
         return reply
     }
 

@@ -44,8 +44,12 @@ final class FeedClock: ServingPart {
     /// that backup.
     func mark(_ replica: Replica) {
         guard service.parameters.standby != .yes, failure == nil, admission.isClear(replica, .forUnlocking),
-            replicator.hasRoom(replica),
-            case let number = backupCuts.latestCut, backupCuts.latestMark(of: replica) < number, !admission.isStuck(replica),
+            replicator.hasRoom(replica)
+        else { return }
+        // A restart forgets the latest cut, and a clock that was ahead has left marks above the time.
+        let marked: UInt64 = backupCuts.latestMark(of: replica)
+        if !has(.awaitFutureMarks) { backupCuts.raiseLatestCut(to: marked) }
+        guard case let number = backupCuts.latestCut, marked < number, !admission.isStuck(replica),
             !backupCuts.hasUnresolvedLocks(replica) || has(.markFeedAmidLocks),
             !reservations.all(in: replica).contains(where: \.isBrief), let version = replica.nextVersion,
             // A follower cannot tell which slots such a marker covers, so it waits for the deletions.

@@ -16,7 +16,7 @@ final class FollowerHistoryTests: XCTestCase {
         let world = World(
             .small(seed: ring.seed, nodes: ring.nodes, clients: clients) {
                 ($0.hasFollower, $0.slots, $0.replication.defect) = (true, 4, defect)
-                $0.replication.backlogBytesMax = Limits.backlogBytesMax
+                ($0.replication.backlogBytesMax, $0.serving.feedLease) = (Limits.backlogBytesMax, .seconds(20))
             })
         world.begin()
         world.workload.start()
@@ -73,14 +73,35 @@ final class FollowerHistoryTests: XCTestCase {
 
     // MARK: REPAIR -take
 
+    private func chooseLeadersCopy(in world: World) throws {
+        let source = try XCTUnwrap(world.checks.model(of: world.slots[0])?.latest?.primary)
+        world.node(named: source.node)?.receive {
+            $0.replicator.integrity.chooseCopy(of: source, for: $0.replicator.replica(world.slots[0]))
+        }
+        world.run(for: .seconds(10))
+    }
+
+    /// An incremental backup looks at the stored mark before it has written one of its own.
+    func test_chosenCopy_changesTheStoredLineage_alsoWithoutAFollower() throws {
+        let world = start(rings[1], nil, isLoaded: false)
+        let (follower, slot) = try (
+            XCTUnwrap(world.follower), XCTUnwrap(world.nodes[0].process).replicator.replica(world.slots[0]).firstSlot
+        )
+        func lineage() -> Lineage? {
+            follower.committedEntry(CutMark.name(in: slot), in: slot).flatMap { CutMark($0.value) }?.lineage
+        }
+        follower.clients.isStopped = true
+        world.run(for: .seconds(30))
+        let branch = try XCTUnwrap(lineage()?.branches.last)
+        try chooseLeadersCopy(in: world)
+        XCTAssertNil(world.failure)
+        XCTAssertEqual(lineage()?.includes(branch), false)
+    }
+
     func test_chosenCopy_beginsANewHistory() throws {
         for (defect, gaps): (Defect?, Int) in [(nil, 1), (.overlookChosenCopies, 0)] {
             let world = start(rings[1], defect, isLoaded: false)
-            let source = try XCTUnwrap(world.checks.model(of: world.slots[0])?.latest?.primary)
-            world.node(named: source.node)?.receive {
-                $0.replicator.integrity.chooseCopy(of: source, for: $0.replicator.replica(world.slots[0]))
-            }
-            world.run(for: .seconds(10))
+            try chooseLeadersCopy(in: world)
             XCTAssertNil(world.failure)
             XCTAssertEqual(world.follower?.gapCount, gaps)
         }
@@ -100,7 +121,9 @@ final class FollowerHistoryTests: XCTestCase {
     }
 
     /// - Returns: whether the follower's latest restorable time is the present, after all clocks were wrong by an hour for five seconds.
-    private func followsTheClock(_ ring: (seed: UInt64, nodes: Int), isBack: Bool, _ defect: Defect? = nil) -> Bool {
+    private func followsTheClock(_ ring: (seed: UInt64, nodes: Int), isBack: Bool, restarts: Bool, _ defect: Defect? = nil)
+        -> Bool
+    {
         let world = start(ring, defect, isLoaded: false)
         for offset in [Duration.seconds(3_600), .zero] {
             for node in world.nodes { node.clock.setWall(offBy: offset, isBack: isBack) }
@@ -109,17 +132,24 @@ final class FollowerHistoryTests: XCTestCase {
                 write([number], in: world)
             }
         }
+        if restarts {
+            restart(world, after: .seconds(1))
+            world.run(for: .seconds(8))
+        }
         XCTAssertNil(world.failure)
         XCTAssertEqual(world.follower?.gapCount, 0)
         let (now, time) = (SimulatedClock.trueTime(world.now), world.follower?.restorableTime?.milliseconds ?? 0)
         return (now.milliseconds - 2_000...now.milliseconds + 1_000).contains(time)
     }
 
-    func test_clocksThatAreCorrected_leaveThePresentRestorable() {
+    func test_clocksThatAreCorrected_leaveThePresentRestorable_alsoAfterARestart() {
         for ring in rings {
-            for isBack in [false, true] { XCTAssertTrue(followsTheClock(ring, isBack: isBack), "\(ring) \(isBack)") }
+            for (isBack, restarts) in [(false, false), (true, false), (false, true)] {
+                XCTAssertTrue(followsTheClock(ring, isBack: isBack, restarts: restarts), "\(ring) \(isBack) \(restarts)")
+            }
         }
-        XCTAssertFalse(followsTheClock(rings[1], isBack: false, .keepFutureWrites))
+        XCTAssertFalse(followsTheClock(rings[1], isBack: false, restarts: false, .keepFutureWrites))
+        XCTAssertFalse(followsTheClock(rings[1], isBack: false, restarts: true, .awaitFutureMarks))
     }
 
     // MARK: A crash of ring and follower

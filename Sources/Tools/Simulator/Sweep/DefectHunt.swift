@@ -27,7 +27,8 @@ package struct DefectHunt: Sendable {
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
         .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
         .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .overlookFlushesOfOtherSlots,
-        .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .releaseUnstoredEntries,
+        .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .awaitFutureMarks,
+        .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
     ]
