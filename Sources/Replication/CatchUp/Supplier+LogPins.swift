@@ -47,6 +47,15 @@ extension Supplier {
         replica.pinnedUntil = max(replica.pinnedUntil, pin.until)
     }
 
+    /// Keeps the entries from now on for at least `span`, so that this node still finds them after a crash.
+    func pinOwnLog(of replica: Replica, for span: Duration) {
+        guard !replica.logPins.contains(where: { $0.node == me.node && $0.until >= now + span }) else { return }
+        let pin: LogPin = LogPin(node: me.node, after: replica.log.commit, until: now + span * 2)
+        replica.logPins = replica.logPins.filter { now < $0.until } + [pin]
+        replica.pinnedUntil = max(replica.pinnedUntil, pin.until)
+        attend(replica)
+    }
+
     func expirePins(of replica: Replica) {
         if replica.pinnedUntil != .zero, now >= replica.pinnedUntil {
             replica.pinnedUntil = .zero

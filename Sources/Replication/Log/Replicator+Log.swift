@@ -286,6 +286,8 @@ extension Replicator {
         }
     }
 
+    package func pinOwnLog(of replica: Replica, for span: Duration) { supplier.pinOwnLog(of: replica, for: span) }
+
     /// Runs at each commit, so that the bound always holds.
     func boundBacklog() {
         guard backlog.bytes > backlog.bytesMax else { return }

@@ -147,6 +147,20 @@ final class SharedWriteTests: XCTestCase {
         }
     }
 
+    func test_leaderThatRestartsJustAfterAWatch_knowsWhichKeysCameAndWent() throws {
+        let ring = DatabaseRing()
+        let (leader, watchedAt) = (ring.leader, try XCTUnwrap(ring.replica(at: ring.leader)).log.position)
+        ring.nodes.turn(leader) { $0.service.watchHistory.noteWatch(of: ring.name("never"), in: DatabaseRing.slot) }
+        for text in ["SET brief 1", "del brief", "SET within 1; del within", "SET other 1"] {
+            _ = send(text, to: leader, in: ring)
+            ring.nodes.run(for: .milliseconds(40))
+        }
+        ring.nodes.kill(leader)
+        let history = try XCTUnwrap(ring.nodes.restart(leader).node).service.watchHistory
+        let found = ["never", "brief", "within"].map { history.wasThere(ring.name($0), since: watchedAt, in: DatabaseRing.slot) }
+        XCTAssertEqual(found, [false, true, true])
+    }
+
     /// The members get the entry, and its leader dies before it answers.
     private func repliesAcrossAFailover(_ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
         let ring = DatabaseRing(change)

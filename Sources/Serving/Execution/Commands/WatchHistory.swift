@@ -6,6 +6,9 @@ import TorcWire
 
 /// Remembers what a WATCH has to know and versions do not show: keys that came and went, and writes that changed no data.
 package final class WatchHistory: ServingPart {
+    /// Most transactions follow their WATCH within this time.
+    private static let watchSpan: Duration = .milliseconds(250)
+
     private(set) var removed: RemovedKeys = RemovedKeys()
     private var quiet: QuietWrites = QuietWrites()
 
@@ -28,12 +31,22 @@ package final class WatchHistory: ServingPart {
         if Space(of: name, in: slot) ?? .database == .database { removed.note(name, of: version, in: slot) }
     }
 
+    /// Of the writes that this node has not applied itself, it knows those that are still in its log.
     func noteUnseenWrites(of replica: Replica) {
-        for slot in replica.slots { removed.noteUnseenWrites(through: replica.log.commit, in: slot) }
+        let start: Version = min(replica.log.start, replica.log.commit)
+        for slot in replica.slots { removed.noteUnseenWrites(through: start, in: slot) }
+        for entry in replica.log.entries(after: start) where entry.version <= replica.log.commit {
+            entry.forEachChange(of: replica.shard) { name, slot, new in
+                if new == nil { noteRemoval(of: name, entry.version, in: slot) }
+            }
+        }
     }
 
-    /// WATCH has found the key missing.
-    func noteWatch(of name: [UInt8], in slot: Slot) { removed.watch(name, in: slot) }
+    /// WATCH has found the key missing. Its client may be at another node, and send EXEC after this one has restarted.
+    func noteWatch(of name: [UInt8], in slot: Slot) {
+        removed.watch(name, in: slot)
+        if case let replica = replica(slot), replica.memberCount > 1 { replicator.pinOwnLog(of: replica, for: Self.watchSpan) }
+    }
 
     func noteQuietChanges(of draft: Draft) {
         draft.forEachQuietChange { quiet.note($0.name, in: $0.slot, from: $1, to: draft.version) }
