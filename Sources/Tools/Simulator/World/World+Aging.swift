@@ -10,8 +10,11 @@ extension World {
         let replicators: [Replicator] = nodes.compactMap { $0.process?.replicator }
         for node in nodes { node.process?.service.reservations.skipTickets(settings.firstTicket) }
         for slot in slots where settings.firstSequence > 0 {
-            guard let model = checks.model(of: slot), model.issued.isEmpty, let epoch = model.latest?.epoch else { continue }
-            let position: Version = Version(epoch: epoch, sequence: settings.firstSequence)
+            // A shard leaps as a whole, so none of its slots may have had a write.
+            guard let latest = checks.model(of: slot)?.latest,
+                slots.allSatisfy({ !latest.slots.contains($0) || checks.model(of: $0)?.issued.isEmpty == true })
+            else { continue }
+            let position: Version = Version(epoch: latest.epoch, sequence: settings.firstSequence)
             for replicator in replicators { CounterLeap.advance(slot, to: position, in: replicator) }
             checks.expectStart(of: slot, at: position)
             schedule(after: .milliseconds(900)) { [unowned self] in checks.start(slot, at: position) }
