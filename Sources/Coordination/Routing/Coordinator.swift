@@ -59,7 +59,7 @@ package final class Coordinator: LocalCoordinator {
     package private(set) var isOneShard: Bool = false
     /// Called when the ring has become one shard, or several.
     package var onShapeChange: () -> Void = {}
-    /// Called with a request's token when its leader's `running` restarts its timeout.
+    /// Called with a request's token when its timeout is put off: by its leader's `running`, or since older requests are ending.
     package var onToldToWait: (UInt64) -> Void = { _ in }
     private var progress: QueueProgress = QueueProgress()
     var calls = SampledTimes<UInt64>()
@@ -455,11 +455,19 @@ package final class Coordinator: LocalCoordinator {
         if !serial.isEmpty { extendDeadlines(of: serial.takeAdvancing(), to: nextDeadline) }
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4
-        let isAdvancing: Bool = progress.isAdvancing(
+        let advanced: UInt64? = progress.lastAdvanced(
             oldest: inFlight.oldest, now: now, patience: replicator.settings.requestTimeout / 2)
-        let clock: Instant = isAdvancing ? .zero : replicator.timeoutClock
+        let clock: Instant = replicator.timeoutClock
         for number in inFlight.numbers(dueBy: due, where: { $0.heldAnswer == nil && (clock >= $0.deadline || isHopeless($0)) }) {
-            giveUp(number)
+            guard let advanced, let request = inFlight[number], !isHopeless(request) else {
+                giveUp(number)
+                continue
+            }
+            if number > advanced {
+                if request.onEnd == nil { onToldToWait(request.token) }
+            } else if !replicator.has(.waitBehindLaterRequests) {
+                giveUp(number)
+            }
         }
         progress.note(oldest: inFlight.oldest)
         awaitSilentLeaders(dueBy: due)

@@ -114,6 +114,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case wakeByWritesOnly = "wake-by-writes-only"
     case leaveWaitersBehind = "leave-waiters-behind"
     case overtakeWaiters = "overtake-waiters"
+    case waitBehindLaterRequests = "wait-behind-later-requests"
 
     // Sizes
     case countBelowZero = "count-below-zero"

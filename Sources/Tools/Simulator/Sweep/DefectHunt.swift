@@ -31,6 +31,7 @@ package struct DefectHunt: Sendable {
         .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
+        .waitBehindLaterRequests,
     ]
 
     package let defect: Defect
