@@ -34,8 +34,11 @@ struct RotWatch {
     var isEmpty: Bool { all.isEmpty }
 
     /// - Parameter copiesMax: how many copies of the shard may be corrupt at once, each in another slot.
-    func mayRot(_ slot: Slot, of shard: SlotSet, at node: SimulatedNode, copiesMax: Int) -> Bool {
-        let others: [Rot] = all.filter { $0.repairedAt == nil && shard.contains($0.slot) }
+    /// - Parameter siblings: the slots of other shards with the same members, which may merge with this one.
+    func mayRot(_ slot: Slot, of shard: SlotSet, siblings: [Slot], at node: SimulatedNode, copiesMax: Int) -> Bool {
+        let others: [Rot] = all.filter {
+            $0.repairedAt == nil && (shard.contains($0.slot) || siblings.contains($0.slot) && $0.node != node.number)
+        }
         return others.count < copiesMax && others.allSatisfy { $0.slot != slot && $0.node != node.number }
     }
 

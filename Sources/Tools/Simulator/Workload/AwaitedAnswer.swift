@@ -30,6 +30,8 @@ struct AwaitedAnswer {
     var wasThere = true
     /// When a leader last told that node to wait for it.
     var toldToWaitAt: Instant?
+    /// Of its shard when it began.
+    var shapeEpoch: Epoch?
 }
 
 extension AwaitedAnswer {

@@ -108,9 +108,12 @@ extension Workload {
     }
 
     /// Nobody waits here for as long as an answer is kept, and no slot has so many writes that it has no room for one. So
-    /// that a write was forgotten is never right, but where copies were lost with what was remembered.
-    func checkMemory(_ reason: String, _ item: AwaitedAnswer) {
+    /// that a write was forgotten is never right, but where copies were lost with what was remembered, or where a leader has
+    /// restarted after a split or merge, which stores only the latest ids (docs/design/shards.md).
+    func checkMemory(_ reason: String, _ item: AwaitedAnswer, at server: NodeID) {
         let slot = ledgers[item.ledger].slot
+        let isReshaped: Bool = world.checks.model(of: slot)?.latest?.shapeEpoch != item.shapeEpoch
+        guard !isReshaped || world.node(named: server)?.startedAt ?? .zero < item.begin else { return }
         guard reason.contains("no longer remembers"), world.checks.judge(of: slot) != nil,
             world.now.since(item.begin) < Workload.memoryMin
         else { return }

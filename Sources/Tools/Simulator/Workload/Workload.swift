@@ -105,6 +105,7 @@ final class Workload {
             request: RequestID(origin: RequestID.originOfClient(UInt64(client)), number: token),
             begin: world.now, burst: burst,
             retriesLeft: plan.retries, node: node.number, life: node.life)
+        pending[token]?.shapeEpoch = world.checks.model(of: ledgers[index].slot)?.latest?.shapeEpoch
         if world.settings.hasScripts, plan.consistency != .one, token % 5 != 0 {
             pending[token]?.script = ScriptedOperation(operation, of: ledgers[index].key, token: token)
         }
@@ -245,7 +246,7 @@ final class Workload {
         switch outcome {
         case .unavailable, .unknown:
             world.countUnavailable()
-            checkMemory(outcome.unavailability ?? "", item)
+            checkMemory(outcome.unavailability ?? "", item, at: server)
             if item.node == node.number { retryOrGiveUp(token) }
         case .refused(.interrupted), .refused(.killed), .refused(.procedureTooSlow): finish(token, nil, isRefused: true)
         case .written(let version, _, .reply(let reply)):
@@ -257,6 +258,8 @@ final class Workload {
             }
             finish(token, result)
         case .answer(.reply(let reply)): finish(token, result(of: reply, item))
+        // A leader that is cut off may have the first key's value under another version, from another attempt of the same write.
+        case .aborted(at: 1, .conflict) where item.plan.consistency == .one: finish(token, nil)
         case .busy, .full:
             finish(token, nil, isRefused: item.retriesLeft == item.plan.retries)
         default:

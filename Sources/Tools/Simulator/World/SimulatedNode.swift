@@ -22,6 +22,7 @@ package final class SimulatedNode {
     package private(set) var process: RingNode?
     /// Counts the starts of the process.
     private(set) var life = 0
+    private(set) var startedAt: Instant = .zero
     /// What was sent to an earlier address does not arrive.
     private(set) var addressNumber = 0
     /// How many disks it has had.
@@ -114,6 +115,7 @@ package final class SimulatedNode {
         if isGateway { name = NodeID("g\(number)-\(life)") ?? name }
         world.note("\(self) starts", node: number)
         life += 1
+        startedAt = world.now
         isPaused = false
         exitCode = nil
         seals = SealWatch()

@@ -45,9 +45,11 @@ extension World {
 
     private func mayRot(_ slot: Slot, at node: SimulatedNode) -> Bool {
         guard let replica = node.process?.replicator.replica(slot) else { return false }
+        let members: Set<Member> = Set(replica.configuration?.members ?? [])
+        let siblings: [Slot] = slots.filter { Set(checks.model(of: $0)?.latest?.members ?? []) == members }
         return replica.isTrusted && replica.configuration == checks.model(of: slot)?.latest
             && replica.configuration?.members.count ?? 0 >= 3 && replica.isMember(node.member)
-            && checks.rot.mayRot(slot, of: replica.slots, at: node, copiesMax: corruptCopiesMax)
+            && checks.rot.mayRot(slot, of: replica.slots, siblings: siblings, at: node, copiesMax: corruptCopiesMax)
             && !nodes.contains { $0.process?.replicator.replica(slot).isCorrupt == true }
     }
 
