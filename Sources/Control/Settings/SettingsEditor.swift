@@ -37,7 +37,10 @@ package final class SettingsEditor {
             [unowned self] result in
             switch result {
             case .written(let history), .unchanged(let history):
-                if let written = history.state.settings { settings.adopt(written) }
+                // If this node leads the history, no other would tell the peers of a change whose author has failed.
+                if let written = history.state.settings, settings.adopt(written), !local.has(.keepFoundSettings) {
+                    settings.broadcast()
+                }
                 guard change.affectsWrites else { return completion(settings.report) }
                 // The next write may be at any node, and is to go by the new settings.
                 settings.broadcast()

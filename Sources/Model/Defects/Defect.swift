@@ -247,6 +247,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case forgetStagedRequests = "forget-staged-requests"
 
     // Settings of the ring
+    case keepFoundSettings = "keep-found-settings"
     case changeSettingsBlindly = "change-settings-blindly"
     case changeUsersBlindly = "change-users-blindly"
     case joinWithoutUsers = "join-without-users"

@@ -4,6 +4,7 @@ import XCTest
 
 @testable import TorcCluster
 @testable import TorcControl
+@testable import TorcCoordination
 @testable import TorcMembership
 @testable import TorcModel
 @testable import TorcReplication
@@ -68,6 +69,28 @@ final class SettingsTests: XCTestCase {
         let later = try all.map { try nodes.restart($0) }
         XCTAssertTrue(nodes.run(until: { later.allSatisfy { $0.node?.phase == .ready } }, within: .seconds(60)))
         XCTAssertEqual(Set(later.map { $0.node?.replicas }), [2])
+    }
+
+    /// A second ring supplies the record that an author would have written before it died.
+    func test_changeOfADeadAuthor_thatTheHistorysLeaderFindsByAnotherRequest_reachesEveryNode() throws {
+        for (defect, copies): (Defect?, Set<Int?>) in [(nil, [2]), (.keepFoundSettings, [2, 3])] {
+            let (nodes, twins) = (TestNodes(), TestNodes())
+            let (ring, twin) = (
+                nodes.makeRing(3, slots: Self.slots) { $0.replication.defect = defect }, twins.makeRing(3, slots: Self.slots)
+            )
+            for each in [nodes, twins] { each.run(for: .seconds(5)) }
+            _ = twins.administer("REPLICAS 2", at: twin[0])
+            twins.run(for: .seconds(1))
+            let record = try XCTUnwrap(twin[0].store.entry(in: RingHistory.slot, key: RingHistory.name))
+            let leader = try XCTUnwrap(ring.first { $0.node?.replicator.replica(RingHistory.slot).leadership != nil })
+            nodes.turn(leader) {
+                $0.coordinator.ask(.write(Write(.set(record.value), for: .forever)), of: RingHistory.name) { _ in }
+            }
+            nodes.run(for: .milliseconds(20))
+            _ = nodes.administer("REPLICAS 2", at: leader)
+            nodes.run(for: .seconds(3))
+            XCTAssertEqual(Set(ring.map { $0.node?.replicas }), copies)
+        }
     }
 
     func test_parameters_holdAtEveryNodeOnceAnswered_andSurviveARestartOfAll() throws {

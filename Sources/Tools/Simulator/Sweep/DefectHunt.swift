@@ -31,7 +31,7 @@ package struct DefectHunt: Sendable {
         .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
-        .waitBehindLaterRequests,
+        .waitBehindLaterRequests, .keepFoundSettings,
     ]
 
     package let defect: Defect
