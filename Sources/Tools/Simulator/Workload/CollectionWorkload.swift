@@ -130,6 +130,10 @@ final class CollectionWorkload: SideWorkload {
         let waiters = Self.queues.count + 1
 
         for node in world.nodes where node.isUp {
+            // It keeps that node's waiters until the link times out.
+            if node.links.values.contains(where: { $0.brokenAt != nil }) {
+                return "\(node) has not noticed that a link is broken"
+            }
             let table = node.disk.live.tables[slot] ?? [:]
             if node.hasRecords(of: [.garbage], in: slot) { return "\(node) has garbage" }
             if Self.queues.contains(where: { table[database.name(of: Array((prefix + $0).utf8))] != nil }) {
