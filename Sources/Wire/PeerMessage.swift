@@ -88,6 +88,8 @@ package enum PeerMessage: Equatable, Sendable {
     case requests(RequestRun)
     case responses(ResponseRun)
     indirect case provisional(ProvisionalResponses)
+    /// The numbers of writes whose clients have given up. Those that the leader has not taken up yet must not run.
+    case withdraw([UInt64])
 
     /// A link or a tunnel through a third node.
     indirect case relay(RelayMessage)
@@ -149,7 +151,7 @@ extension PeerMessage: WireFormat {
         case awaited = 27
         case learn = 30, fetch = 31, supply = 32, dropQuery = 33, dropGranted = 34
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
-        case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
+        case request = 40, response = 41, requests = 42, responses = 43, provisional = 44, withdraw = 48
         case relay = 110
         case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164, feed = 165
         case farewell = 45, farewellHeard = 46, disk = 47
@@ -224,6 +226,7 @@ extension PeerMessage: WireFormat {
         case .requests(let run): Self.write(.requests, run, to: &writer)
         case .responses(let run): Self.write(.responses, run, to: &writer)
         case .provisional(let body): Self.write(.provisional, body, to: &writer)
+        case .withdraw(let numbers): Self.write(.withdraw, numbers, to: &writer)
         case .relay(let body): Self.write(.relay, body, to: &writer)
         case .farewell: writer.write(Kind.farewell.rawValue)
         case .farewellHeard: writer.write(Kind.farewellHeard.rawValue)
@@ -317,6 +320,7 @@ extension PeerMessage: WireFormat {
         case .request: self = .request(try reader.read())
         case .response: self = .response(try reader.read())
         case .requests: self = .requests(try reader.read())
+        case .withdraw: self = .withdraw(try reader.readArray(elementBytesMin: 8))
         case .responses: self = .responses(try reader.read())
         case .provisional: self = .provisional(try reader.read())
         case .relay: self = .relay(try reader.read())

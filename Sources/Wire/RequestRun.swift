@@ -132,6 +132,14 @@ package struct RequestRun: Equatable, Sendable {
         }
     }
 
+    package func filter(byNumber isKept: (UInt64) -> Bool) -> RequestRun {
+        var kept: RequestRun = RequestRun(origin: origin, reserving: bytes.count)
+        forEach(upTo: 1) { requests, addresses in
+            if isKept(addresses[0].number) { _ = kept.append(requests[0], addresses[0]) }
+        }
+        return kept
+    }
+
     private func script(_ number: Int) -> Script? { scripts[number - 1] }
 
     /// What begins at `offset`, which moves on to what follows; nil: that is no request, or there is nothing.

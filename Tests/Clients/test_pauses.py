@@ -74,6 +74,24 @@ class Pauses(unittest.TestCase):
             until(lambda: second.ask('EXISTS', 'hasty', 'muted') == (':', b'2'), 30, 'clients that have not waited are served')
             self.assertEqual(second.ask('EXISTS', *FORMS), (':', b'0'))
 
+    def test_a_write_is_withdrawn_from_a_leader_that_goes_on_before_a_failover(self):
+        leader = self.ring.leader('k')
+        first, second = (node for node in self.ring.nodes if node is not leader)
+        self.assertEqual(first.ask('EVAL', "redis.call('SET', KEYS[1], 'old')", 1, 'script')[0], '$')
+        for newer in second, leader:
+            with socket.create_connection(newer.address, 30) as client, client.makefile('rb') as replies:
+                client.sendall(b'PING\r\n')
+                self.assertEqual(replies.readline(), b'+PONG\r\n')
+                with stopped(leader):
+                    # The leader reads its sockets in the order of their first input, so the newer write comes first.
+                    client.sendall(b'SET early 1\r\n')
+                    self.assertEqual(second.ask('PING'), ('+', b'PONG'))
+                    self.give_up(first, FORMS.values())
+                    client.sendall(encode([b'MSET', *[word for key in FORMS for word in (key.encode(), b'new')]]))
+                    self.assertEqual([first.ask('PING'), second.ask('PING')], [('+', b'PONG')] * 2)
+                self.assertEqual([replies.readline(), replies.readline()], [b'+OK\r\n'] * 2)
+            self.assert_new(FORMS)
+
     def test_a_write_is_abandoned_behind_a_read_that_waits_for_a_script(self):
         node, scripted = self.ring.nodes[0], Link(self.ring.nodes[1].address)
         self.addCleanup(scripted.close)

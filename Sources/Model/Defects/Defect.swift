@@ -226,6 +226,7 @@ package enum Defect: String, CaseIterable, Sendable {
     case answerReadsInAnyOrder = "answer-reads-in-any-order"
     case spanBeforeAnnouncedSplit = "span-before-announced-split"
     case resendAbandonedWrites = "resend-abandoned-writes"
+    case runWithdrawnWrites = "run-withdrawn-writes"
     // Splits and merges
     case reshapeWithoutTheBase = "reshape-without-the-base"
     case reshapeWithoutRequestIDs = "reshape-without-request-ids"

@@ -1,4 +1,6 @@
 import TorcBase
+import TorcCluster
+import TorcConnections
 import TorcModel
 import TorcUV
 import TorcWire
@@ -51,6 +53,8 @@ extension TorcNode: LinksOwner {
 
     func received(_ message: PeerMessage, from node: NodeID) {
         _ = now
+        // The node may also stand still within a turn.
+        if message.isRequest, TurnClock.read(loop).since(now) >= AbandonedRequests.waitMin { ringNode.onGap() }
         switch message {
         case .secret(let body):
             ringNode.noteActivity()

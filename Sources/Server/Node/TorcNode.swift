@@ -207,7 +207,10 @@ final class TorcNode {
     var now: Instant {
         if clock.begin(loop) {
             let node = ringNode
-            if clock.time.since(node.now) >= AbandonedRequests.waitMin { clients.abandoned.onGap() }
+            if clock.time.since(node.now) >= AbandonedRequests.waitMin {
+                clients.abandoned.onGap()
+                node.onGap()
+            }
             node.onTime(clock.time, Timestamp(milliseconds: loop.walltime))
             clients.time = node.replicator.wallTime
         }

@@ -37,6 +37,65 @@ final class AbandoningTests: XCTestCase {
         return String(decoding: entry.value, as: UTF8.self)
     }
 
+    /// The leader stands still while a member forwards a SET and withdraws it, and the third node forwards a newer one. The leader
+    /// reads the newer one first.
+    /// - Returns: the values of that key, and of one that another client of the member has set.
+    private func valuesAfterPause(isBatched: Bool, _ defect: Defect?) throws -> [String] {
+        let nodes = TestNodes()
+        let ring = nodes.makeRing(3) { settings in
+            #if DEFECTS
+                settings.replication.defect = defect
+            #endif
+        }
+        nodes.run(for: .seconds(3))
+        let keys = [TestNodes.keys[0], Array("{key0}other".utf8)]
+        let leader = try XCTUnwrap(ring.first { $0.node?.replicator.replica(Slot(key: keys[0])).leadership != nil })
+        let others = ring.filter { $0 !== leader }
+        func set(_ key: [UInt8], to text: String, token: UInt64, at node: RingNode) {
+            let value = Array(text.utf8)
+            guard isBatched else {
+                return node.coordinator.submit(
+                    .set(value: value, ttlMilliseconds: nil), key: key, consistency: .quorum, token: token)
+            }
+            key.withUnsafeBytes { name in
+                value.withUnsafeBytes { value in
+                    let view = RequestView(
+                        .set(value), slot: Slot(key: key), key: name, consistency: .quorum, showsVersion: false)
+                    XCTAssertTrue(node.coordinator.gather(view, token: token))
+                }
+            }
+        }
+
+        let tokens: [UInt64] = [7 << 48, 8 << 48, 9 << 48]
+        nodes.turn(others[0]) { node in
+            set(keys[0], to: "old", token: tokens[0], at: node)
+            set(keys[1], to: "patient", token: tokens[1], at: node)
+        }
+        nodes.turn(others[0]) { $0.coordinator.abandonRequests(before: [tokens[0] + 1]) }
+        nodes.turn(others[1]) { set(keys[0], to: "new", token: tokens[2], at: $0) }
+        nodes.turn(leader) { $0.onGap() }
+        nodes.turn(leader) { node in
+            for host in others.reversed() {
+                for (message, to) in host.messages where to == leader.id { node.onMessage(message, from: host.id) }
+                host.messages.removeAll { $0.1 == leader.id }
+            }
+        }
+        XCTAssertTrue(nodes.run(until: { others[0].answers[tokens[1]] != nil && others[1].answers[tokens[2]] != nil }))
+        return keys.map { key in
+            guard case .found(let entry) = nodes.ask(others[0], .get, key) else { return "" }
+            return String(decoding: entry.value, as: UTF8.self)
+        }
+    }
+
+    func test_abandonedWrite_isWithdrawnFromALeaderThatStoodStill() throws {
+        for isBatched in [false, true] {
+            XCTAssertEqual(try valuesAfterPause(isBatched: isBatched, nil), ["new", "patient"])
+            #if DEFECTS
+                XCTAssertEqual(try valuesAfterPause(isBatched: isBatched, .runWithdrawnWrites), ["old", "patient"])
+            #endif
+        }
+    }
+
     func test_abandonedWrite_isNotResent() throws {
         XCTAssertEqual(try lastValue(nil), "new")
         #if DEFECTS

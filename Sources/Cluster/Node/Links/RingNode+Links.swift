@@ -58,6 +58,7 @@ extension RingNode {
     package func onLinkClosed(with node: NodeID) { relays.onDirectLinkClosed(with: node) }
 
     func closeLink(with node: NodeID) {
+        releaseLateRequests(of: node)
         guard !links.isGateway(node) else { return closeLink(toGateway: node) }
         links.close(to: node)
         diskGuard.onLinkClosed(with: node)

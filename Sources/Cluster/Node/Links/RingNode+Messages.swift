@@ -30,6 +30,21 @@ extension RingNode {
             noteContact(node)
         }
         if heldLinks.holds(node), message.isAboutSlotsOrRing { return heldLinks.hold(message, from: node) }
+        if lateRequests.isHolding, lateRequests.hold(message, from: node) { return replicator.onSignOfLife(from: node, now: now) }
+        handle(message, from: node)
+    }
+
+    /// No input has been read for so long that clients may have given up on requests that wait on the links.
+    package func onGap() { if !has(.runWithdrawnWrites) { lateRequests.onGap() } }
+
+    func releaseLateRequests(of node: NodeID) {
+        guard var backlog = lateRequests.take(node) else { return }
+        // A coordinator that still waits for a procedure's outcome then asks for it, and learns that nothing was done.
+        for number in backlog.removeWithdrawn() { send(.response(ForwardedResponse(number: number, result: .again)), to: node) }
+        for message in backlog.messages where links.contains(node) { handle(message, from: node) }
+    }
+
+    private func handle(_ message: PeerMessage, from node: NodeID) {
         switch message {
         case .response(let response):
             replicator.onSignOfLife(from: node, now: now)
@@ -43,7 +58,7 @@ extension RingNode {
         case .keepAlive, .health, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery,
             .repairReport,
             .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .relay,
-            .channels:
+            .channels, .withdraw:
             replicator.onSignOfLife(from: node, now: now)
             service.provisional.commitAcknowledged()
             dispatch(message, from: node)
@@ -56,7 +71,7 @@ extension RingNode {
 
     private func dispatch(_ message: PeerMessage, from node: NodeID) {
         switch message {
-        case .keepAlive: break
+        case .keepAlive, .withdraw: break
         case .health(let probe): health.onProbe(probe, from: node)
         case .disk(let message): diskGuard.onMessage(message, from: node)
         case .statusRequest(let number): requestStatus { [unowned self] in send(.statusReport(number: number, $0), to: node) }

@@ -31,7 +31,7 @@ package struct DefectHunt: Sendable {
         .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
-        .waitBehindLaterRequests, .keepFoundSettings,
+        .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites,
     ]
 
     package let defect: Defect
