@@ -3,10 +3,11 @@
 import os
 import pathlib
 import random
+import time
 
 import processes
 import settings
-from followers import Follower
+from followers import Bank, Follower
 from processes import HOST, until
 from test_import import HOUR, LIBRARY, FollowCase, connect, fill_stream, ring, url
 
@@ -218,6 +219,30 @@ class Following(Base):
                         self.assert_equal_to(server)
                 follower.stop()
                 server.end()
+
+    def test_the_copy_stays_equal_while_the_ring_grows_and_five_nodes_give_the_same(self):
+        growing = processes.Ring(settings.binaries, 3, storage="rocksdb")
+        self.addCleanup(growing.close)
+        self.node, server = growing.nodes[0], self.source(name="redis")
+        self.fill(6_000, has_field_ttls=True)
+        follower = Follower(growing, "export", url(server), "-follow")
+        self.addCleanup(follower.end)
+        follower.await_text("caught up")
+        bank = Bank(growing)
+        self.addCleanup(bank.stop)
+        for number in range(2):
+            growing.add().await_ready()
+            for line in self.WRITES + self.FIELD_WRITES:
+                run(self.node, line.replace("#", str(1_000 + number)).replace("$", "1").replace("LONG", "v" * 5_000))
+            growing.await_settled()
+            bank.await_transfers(100)
+        bank.stop()
+        until(lambda: contents(server) == contents(self.node), 60, "the changes of all shards arrive")
+        with connect(server) as client:
+            bank.check(self, client, time.time(), time.time())
+        follower.stop()
+        self.torc("export", url(second := self.source(name="redis")))
+        self.assert_equal_to(second)
 
     def test_a_small_change_of_a_large_collection_sends_little(self):
         self.fill(100_000)
