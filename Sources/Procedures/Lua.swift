@@ -42,7 +42,7 @@ final class Lua {
         var error = torc_lua_bytes()
         let flags = text.withUnsafeBytes { Int(torc_lua_check(state, torc_lua_bytes($0), sha, &error)) }
         guard flags >= 0 else { throw RedisFault(bytes: Array(error.buffer)) }
-        return Script(sha: sha, text: text, isReadOnly: flags & Int(TORC_LUA_NO_WRITES) != 0)
+        return Script(compiled: text, sha: sha, flags: flags)
     }
 
     func load(library text: [UInt8]) throws(RedisFault) -> FunctionLibrary {
@@ -135,5 +135,13 @@ extension torc_lua_bytes {
 extension Output {
     func withWhole<R>(_ body: (UnsafeRawBufferPointer) -> R) -> R {
         hasShared ? whole.withUnsafeBytes(body) : bytes.withUnsafeBytes(body)
+    }
+}
+
+extension Script {
+    convenience init(compiled text: [UInt8], sha: [UInt8], flags: Int) {
+        let name: [UInt8] = Array("publish".utf8)
+        let mayPublish: Bool = text.indices.contains { text[$0...].starts(with: name) { $0 | 0x20 == $1 } }
+        self.init(sha: sha, text: text, isReadOnly: flags & Int(TORC_LUA_NO_WRITES) != 0, mayPublish: mayPublish)
     }
 }

@@ -310,6 +310,28 @@ class WithFaults(Case):
             there.start(here).await_ready()
         self.assertEqual(news.raw(count=1), [CLOSED])
 
+    def test_the_death_of_a_node_before_its_first_committed_message_closes_subscribers(self):
+        script = b"redis.call('INCR', KEYS[1]) return redis.call('publish', 'news', 'm')"
+        for commands in [[b'EVAL', script, b'1', b'k']], [[b'MULTI'], [b'INCR', b'k'], [b'PUBLISH', b'news', b'm'], [b'EXEC']]:
+            with contextlib.closing(Ring(settings.binaries, 3)) as ring:
+                leader = ring.leader('k')
+                here, there = (node for node in ring.nodes if node is not leader)
+                news, publisher = self.client(here, 'SUBSCRIBE news'), self.client(there)
+                self.assertEqual(publisher.do([b'EVAL', b'return 1', b'1', b'k']), 1)
+                with stopped(leader):
+                    publisher.socket.sendall(b''.join(map(encode, commands)))
+                    for _ in range(2): self.assertEqual(there.ask('PING'), ('+', b'PONG'))
+                    there.end(signal.SIGKILL)
+                self.assertEqual(news.raw(count=1), [CLOSED])
+
+    def test_a_node_that_falls_silent_for_good_closes_subscribers(self):
+        """They cannot tell it from one that is cut off and still takes messages."""
+        with contextlib.closing(Ring(settings.binaries, 3)) as ring:
+            news = self.client(ring.nodes[0], 'SUBSCRIBE news')
+            with stopped(ring.nodes[1]):
+                self.assertTrue(select.select([news], [], [], 30)[0])
+                self.assertEqual(news.raw(count=1), [CLOSED])
+
     def test_a_failover_closes_the_subscribers_of_events_and_no_others(self):
         ring = Ring(settings.binaries, 3)
         self.addCleanup(ring.close)

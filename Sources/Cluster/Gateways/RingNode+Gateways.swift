@@ -9,7 +9,7 @@ extension RingNode {
         replicatedSettings.send(to: record.node)
         hub.welcome(record.node)
         replicator.onSessionOpened(withGateway: record.member)
-        channels.onLinkOpened(with: record.node, isGateway: true)
+        channels.onLinkOpened(with: record.node, incarnation: record.incarnation, isGateway: true)
     }
 
     func openLink(throughTunnelTo gateway: NodeID) {
@@ -19,12 +19,12 @@ extension RingNode {
         channels.onLinkOpened(with: gateway, isGateway: true)
     }
 
-    func closeLink(toGateway gateway: NodeID) {
+    func closeLink(toGateway gateway: NodeID, wasSilent: Bool) {
         links.close(to: gateway)
         replicatedUsers.forget(gateway)
         surveys.onLinkClosed(with: gateway)
         replicator.onSessionClosed(withGateway: gateway)
-        channels.onLinkClosed(with: gateway)
+        channels.onLinkClosed(with: gateway, wasSilent: wasSilent)
         if !settings.isGateway { hub.broadcast(.departed(gateway)) }
     }
 
@@ -68,7 +68,7 @@ extension RingNode {
         introduceClock(to: record.node)
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
-        channels.onLinkOpened(with: record.node)
+        channels.onLinkOpened(with: record.node, incarnation: record.incarnation)
         connectivity.onLinkOpened(hasLeft: false)
     }
 

@@ -13,6 +13,7 @@ import TorcWire
 ///   told, and closes its subscribers if it may have mixed up two nodes' messages.
 /// - A node that may have missed a message is told so, as soon as there is a link to it. It then closes its subscribers.
 /// - A node that publishes for scripts could not say so after its death. So the end of its link counts as a missed message.
+/// - Nor could a node that was cut off, went on publishing and died. So a link that ends in silence counts too, unless the same process returns.
 /// - A peer's state belongs to the current link. A new link starts with a full exchange of subscriptions.
 /// - No client waits for a silent peer longer than `ChannelPeer.timeoutTicks`.
 package final class ChannelRouter {
@@ -28,6 +29,8 @@ package final class ChannelRouter {
     /// Longer than a link may be silent.
     private static let overtakingTicks: Int = 140
     private static let unlinkedMax: Int = 4_096
+    /// A link that is replaced, as by a relayed one, opens again well within this time.
+    private static let returnTicks: Int = 20
 
     /// Delivers a message from another node to the local subscribers.
     package var onPublication: (Topic, UnsafeRawBufferPointer) -> Void = { _, _ in }
@@ -54,7 +57,7 @@ package final class ChannelRouter {
     private var publishedCount: UInt64 = 0
     /// The tick of the latest publication at this node.
     private var publishedAt: Int?
-    /// True once this node has published for a script or transaction, until it stops with none under way.
+    /// True once this node has taken a script or transaction that may publish, until it stops with none under way.
     package var publishesAfterCommits: Bool = false {
         didSet {
             guard publishesAfterCommits != oldValue else { return }
@@ -65,6 +68,8 @@ package final class ChannelRouter {
     package private(set) var sentCount: UInt64 = 0
     /// For each node whose link has closed, how many messages had been published before the first that it may have missed.
     private var unlinked: NodeTable<UInt64> = NodeTable()
+    /// The nodes whose link has ended in silence, each with the last tick to wait for it.
+    private var vanished: NodeTable<(incarnation: UInt64, lastTick: Int)> = NodeTable()
     #if DEFECTS
         package var defect: Defect?
     #endif
@@ -174,13 +179,14 @@ package final class ChannelRouter {
 
     // MARK: Inputs
 
-    package func onLinkOpened(with node: NodeID, isGateway: Bool = false) {
+    package func onLinkOpened(with node: NodeID, incarnation: UInt64 = 0, isGateway: Bool = false) {
         defer {
             updateIsMonitored()
             changes.onLinkChanged(isLossOfLeader: false)
         }
         let peer = ChannelPeer(node, outbox)
-        peer.mayLead = !isGateway
+        (peer.mayLead, peer.incarnation) = (!isGateway, incarnation)
+        if let earlier = vanished[node].take(), earlier.incarnation != incarnation { onGap() }
         closePeer(node)
         peers[node] = peer
         if let before = unlinked[node], before < publishedCount { peer.reportGap() }
@@ -191,8 +197,12 @@ package final class ChannelRouter {
         if expected[node] != nil { peer.mark() }
     }
 
-    package func onLinkClosed(with node: NodeID) {
+    package func onLinkClosed(with node: NodeID, wasSilent: Bool = false) {
         let mayHaveLed: Bool = peers[node]?.mayLead == true
+        // Gateways vanish with their applications' machines, so only those count that have published to this node.
+        if wasSilent, let peer = peers[node], mayHaveLed || peer.heardAt != nil {
+            vanished[node] = (peer.incarnation, ticks + Self.returnTicks)
+        }
         closePeer(node)
         updateIsMonitored()
         changes.onLinkChanged(isLossOfLeader: mayHaveLed)
@@ -244,6 +254,10 @@ package final class ChannelRouter {
         ticks += 1
         for peer in peers.values { peer.onTick() }
         for node in expected.sortedNodes where expected[node] ?? 0 <= ticks { expected[node] = nil }
+        for node in vanished.sortedNodes where vanished[node]?.lastTick ?? 0 <= ticks {
+            vanished[node] = nil
+            onGap()
+        }
         resumeWaiting()
     }
 

@@ -9,8 +9,11 @@ package final class Script: Sendable {
     package let text: [UInt8]
     /// Its first line says `no-writes`.
     package let isReadOnly: Bool
+    /// Its text names PUBLISH or SPUBLISH. Only the node that has compiled it knows that.
+    package let mayPublish: Bool
 
-    package init(sha: [UInt8], text: [UInt8], isReadOnly: Bool) {
+    package init(sha: [UInt8], text: [UInt8], isReadOnly: Bool, mayPublish: Bool = false) {
+        self.mayPublish = mayPublish
         self.sha = sha
         self.text = text
         self.isReadOnly = isReadOnly

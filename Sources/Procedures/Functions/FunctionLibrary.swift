@@ -38,8 +38,7 @@ package struct FunctionLibrary {
 /// A function travels as a script: its library's text, under that text's SHA-1 with the function's flags as the last digit.
 extension Script {
     fileprivate convenience init(library text: [UInt8], sha: [UInt8], flags: Int) {
-        self.init(
-            sha: sha.dropLast() + [UInt8(ascii: "0") + UInt8(flags)], text: text, isReadOnly: flags & TORC_LUA_NO_WRITES != 0)
+        self.init(compiled: text, sha: sha.dropLast() + [UInt8(ascii: "0") + UInt8(flags)], flags: flags)
     }
 
     var isFunctionThatAllowsOOM: Bool { Int(sha.last ?? 0) & TORC_LUA_ALLOW_OOM != 0 }

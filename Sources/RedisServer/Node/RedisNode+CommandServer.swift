@@ -66,6 +66,7 @@ extension RedisNode: CommandServer {
                 let call: ProcedureCall = try ProcedureCall(command.words, command.info, in: command.database)
                 let prepared: PreparedProcedure = try PreparedProcedure(
                     call, .three, scripts: scripts, functions: functions, rights: rights)
+                announceMessages(of: prepared)
                 addOrphan(.procedure(prepared, slot, isMuted: true), token: token)
                 send(prepared.procedure)
             } catch {

@@ -78,6 +78,7 @@ extension RedisConversation {
                 }
                 guard call.transaction != nil else { throw .noScript }
             }
+            redis.announceMessages(of: prepared)
             if redis.pause != nil, prepared.procedure.isWrite { return holdDuringPause(call) }
             // Only a leader refuses a script for `maxmemory`.
             let needsLeader: Bool = session.hasOneLog || !redis.redirects && clients.ring?.memoryRefusal(in: call.database) != nil

@@ -63,6 +63,14 @@ extension RedisNode {
         return true
     }
 
+    /// Call this before a procedure is sent, so that the other nodes know of its messages if this one dies after the commit.
+    func announceMessages(of prepared: PreparedProcedure) {
+        guard
+            prepared.call.transaction?.publishes == true || prepared.procedure.scripts.contains(where: { $0?.mayPublish == true })
+        else { return }
+        channels.router?.publishesAfterCommits = true
+    }
+
     func publishUnheard(_ command: RESPCommand) {
         var unheard = RESPWriter(.two)
         publishOnly(command, &unheard)

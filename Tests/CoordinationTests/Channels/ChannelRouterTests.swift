@@ -169,6 +169,33 @@ final class ChannelRouterTests: XCTestCase {
         }
     }
 
+    func test_linkThatEndsInSilence_isAGap_unlessTheSameProcessReturns() throws {
+        for (incarnation, isGap) in [(nil, true), (2, true), (1, false)] as [(UInt64?, Bool)] {
+            let (here, there) = try linked()
+            var gaps = 0
+            there.router.onGap = { gaps += 1 }
+            there.router.onLinkOpened(with: here.id, incarnation: 1)
+            there.router.onLinkClosed(with: here.id, wasSilent: true)
+            if let incarnation { there.router.onLinkOpened(with: here.id, incarnation: incarnation) }
+            for _ in 0..<100 { there.router.onTick() }
+            XCTAssertEqual(gaps, isGap ? 1 : 0, "\(String(describing: incarnation))")
+        }
+    }
+
+    func test_gatewayThatFallsSilent_isAGap_onlyIfItHasPublished() throws {
+        for hasPublished in [false, true] {
+            let (here, there) = try linked()
+            var gaps = 0
+            there.router.onGap = { gaps += 1 }
+            there.router.onLinkOpened(with: here.id, isGateway: true)
+            if hasPublished { here.publish(on: news) }
+            here.pass(to: there)
+            there.router.onLinkClosed(with: here.id, wasSilent: true)
+            for _ in 0..<100 { there.router.onTick() }
+            XCTAssertEqual(gaps, hasPublished ? 1 : 0)
+        }
+    }
+
     func test_unknownCommit_isAGapEverywhere_onceScriptsHavePublished() throws {
         let (here, there) = try linked()
         var gaps: [NodeID] = []

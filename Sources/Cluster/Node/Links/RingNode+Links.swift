@@ -48,7 +48,7 @@ extension RingNode {
         }
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
-        channels.onLinkOpened(with: record.node)
+        channels.onLinkOpened(with: record.node, incarnation: record.incarnation)
     }
 
     /// Whether there is an open link to `node` on which nothing that counts is said or taken yet.
@@ -59,7 +59,8 @@ extension RingNode {
 
     func closeLink(with node: NodeID) {
         releaseLateRequests(of: node)
-        guard !links.isGateway(node) else { return closeLink(toGateway: node) }
+        let wasSilent: Bool = silence(of: node) ?? .zero >= ReachWatch.quietMax
+        guard !links.isGateway(node) else { return closeLink(toGateway: node, wasSilent: wasSilent) }
         links.close(to: node)
         diskGuard.onLinkClosed(with: node)
         _ = heldLinks.release(node)
@@ -67,7 +68,7 @@ extension RingNode {
         surveys.onLinkClosed(with: node)
         replicator.onSessionClosed(with: node, now: now)
         coordinator.onSessionClosed(with: node)
-        channels.onLinkClosed(with: node)
+        channels.onLinkClosed(with: node, wasSilent: wasSilent)
         membership?.onDisconnect(node, now: now)
         relays.onLinkClosed(with: node)
         gateway?.tunnels.onLinkClosed(with: node)
