@@ -353,13 +353,13 @@ package final class Replicator {
 
     package var ledSlots: SlotSet { configurations.slots(ledBy: me) }
 
-    /// Traps if an invariant is broken. Only builds with mutants check, and only while no mutant is switched on.
+    /// An `invariant` that a mutant may break, so that the simulator can see what follows.
     @inline(__always)
-    package func check(
-        _ invariant: @autoclosure () -> Bool, _ rule: StaticString, file: StaticString = #fileID, line: UInt = #line
-    ) {
+    package func check(_ holds: Bool, _ rule: StaticString, file: StaticString = #fileID, line: UInt = #line) {
         #if DEFECTS
-            if !invariant(), settings.defect == nil { fatalError("broken invariant: \(rule)", file: file, line: line) }
+            invariant(holds || settings.defect != nil, rule, file: file, line: line)
+        #else
+            invariant(holds, rule, file: file, line: line)
         #endif
     }
 }

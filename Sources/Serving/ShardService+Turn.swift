@@ -94,7 +94,9 @@ extension ShardService {
         var rounds: Int = 0
         repeat {
             rounds += 1
-            replicator.check(rounds < Self.roundsPerTurnMax, "a turn ends")
+            #if DEFECTS
+                replicator.check(rounds < Self.roundsPerTurnMax, "a turn ends")
+            #endif
             replicator.commitAcknowledged()
             if replicator.isBeyondMemory { parking.resume() }
             if admission.hasDrainedLog { admission.resumeBlocked() }

@@ -66,7 +66,7 @@ final class Tunnels {
 
     /// - Parameter generation: nil for a new one.
     private func open(to peer: NodeID, generation: UInt64?, routes: [NodeID]) {
-        assert(stream(to: peer) == nil && !routes.isEmpty)
+        invariant(stream(to: peer) == nil && !routes.isEmpty, "a gateway has one tunnel to a peer, with a route")
         if generation == nil { lastGeneration &+= 1 }
         let generation: UInt64 = generation ?? lastGeneration
         router.open(

@@ -190,7 +190,7 @@ final class Relays {
 
     private func openRelayedLink(_ id: UInt64, to record: RingRecord, isGateway: Bool, through relay: NodeID) {
         let node: NodeID = record.node
-        assert(relay != node)
+        invariant(relay != node, "a relayed link runs through a third node")
         host.dropLink(to: node)
         if local.isLinked(node) { local.closeLink(with: node) }
         standbys[node] = nil

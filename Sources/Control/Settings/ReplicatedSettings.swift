@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcMembership
 
@@ -28,7 +29,7 @@ package final class ReplicatedSettings {
 
     /// Starts over with what the disk or the flags say. Only before the node enters a ring.
     package func reset(to settings: RingSettings?, replicas: Int? = nil) {
-        assert(!local.isInRing)
+        invariant(!local.isInRing, "a node in a ring keeps its settings")
         (current, defaultReplicas) = (settings, replicas ?? defaultReplicas)
         onChange(false)
     }

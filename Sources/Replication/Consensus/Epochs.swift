@@ -23,6 +23,7 @@ package final class Epochs: ReplicationPart {
     }
 
     func enter(_ configuration: Configuration, _ replica: Replica) {
+        replicator.check(configuration.epoch > replica.epoch, "a shard's epoch only rises")
         if let old = replica.primary, old != configuration.primary, !replicator.isAlive(old) { delegate?.onFailover() }
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)

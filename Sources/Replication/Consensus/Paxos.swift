@@ -212,6 +212,7 @@ package final class Paxos: ReplicationPart {
         if accept.ballot != replica.acceptor.promised { seal(replica, for: accept.ballot) }
         guard !confirmations.holdForLease(accept, of: replica) else { return }
         let acceptance = Acceptance(ballot: accept.ballot, value: accept.value)
+        replicator.check(replica.acceptor.promised == accept.ballot, "a member accepts only the ballot that it has promised")
         replica.acceptor.accept(acceptance)
         replicator.saveRecord(of: replica)
         replicator.whenDurable(.accepted(replica.shard, generation: replica.generation, acceptance))

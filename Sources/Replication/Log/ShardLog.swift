@@ -112,7 +112,7 @@ package struct ShardLog: ~Copyable {
 
     /// - Precondition: it follows `position`.
     package mutating func append(_ entry: LogEntry) {
-        precondition(entry.version > position, "a log only grows")
+        invariant(entry.version > position, "a log only grows")
         entries.append(entry)
         position = entry.version
         pendingSize &+= Self.pendingSize(of: entry)
@@ -139,7 +139,7 @@ package struct ShardLog: ~Copyable {
     /// Discards what lies beyond `version` and returns it.
     /// - Precondition: nothing of it is committed.
     package mutating func truncate(after version: Version) -> [LogEntry] {
-        precondition(version >= commit, "what is committed stays")
+        invariant(version >= commit, "what is committed stays")
         let discarded = Array(entries(after: version))
         for entry in discarded {
             _ = entries.popLast()

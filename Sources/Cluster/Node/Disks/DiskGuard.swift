@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcWire
 import TorcMembership
@@ -90,7 +91,7 @@ final class DiskGuard {
     // MARK: Stale folders
 
     func beginTrial(_ records: [RingRecord], hasSeeds: Bool) {
-        assert(!local.isInRing)
+        invariant(!local.isInRing, "a disk is tried before its node enters the ring")
         trial = Trial(of: local.me, records, hasSeeds: hasSeeds, since: local.now)
     }
 

@@ -56,7 +56,7 @@ final class Departure {
     // MARK: Leaving
 
     func beginLeaving(isOrdered: Bool = false) {
-        assert(local.phase.isActive)
+        replicator.check(local.phase.isActive, "only an active node begins to leave")
         guard !settings.isReader else { return becomeGone() }
         // Other leavers must hear of this one (`onAllLeaving`).
         guard !successors.isEmpty || !otherLeavers.isEmpty else {
@@ -131,7 +131,7 @@ final class Departure {
     // MARK: Having left
 
     private func becomeGone() {
-        assert(settings.isReader || replicator.reporter.slotsHeld == 0)
+        replicator.check(settings.isReader || replicator.reporter.slotsHeld == 0, "a node that has left holds no slot")
         local.note(
             .info(
                 settings.isReader
