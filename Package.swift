@@ -122,13 +122,17 @@ let package = Package(
         layer("TorcRDB", on: ["TorcBase", "CTorcLZF"]),
         layer("TorcFeed", on: ["TorcModel", "TorcBase"]),
         layer("TorcWire", on: ["TorcModel", "TorcBase"]),
+        layer("TorcInterface", on: ["TorcModel", "TorcBase"]),
         layer("TorcProtocol", on: ["TorcModel", "TorcBase", "CTorcSimdJSON", "CTorcProcessor"]),
         layer("TorcStore", on: ["TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcMembership", on: ["TorcWire", "TorcModel", "TorcBase"]),
-        layer("TorcControl", on: ["TorcMembership", "TorcWire", "TorcModel", "TorcBase"]),
+        layer("TorcControl", on: ["TorcMembership", "TorcInterface", "TorcWire", "TorcModel", "TorcBase"]),
         layer(
             "TorcReplication",
-            on: ["TorcMembership", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
+            on: [
+                "TorcMembership", "TorcInterface", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash",
+                "CTorcProcessor",
+            ]),
         layer(
             "TorcServing", on: ["TorcReplication", "TorcEngine", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash"]),
         layer("TorcCoordination", on: ["TorcServing", "TorcReplication", "TorcEngine", "TorcWire", "TorcModel", "TorcBase"]),
@@ -178,12 +182,14 @@ let package = Package(
         layer(
             "TorcConnections",
             on: [
-                "TorcCluster", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
+                "TorcInterface", "TorcRedis", "TorcProtocol", "TorcWire", "TorcModel", "TorcBase", "TorcUV", "TorcCrypto",
                 "CTorcCommit",
             ]),
-        layer("TorcRedisServer", on: ["TorcConnections", "TorcProcedures", "TorcEngine", "TorcRDB", "TorcSnapshot"]),
+        layer(
+            "TorcRedisServer",
+            on: ["TorcConnections", "TorcCoordination", "TorcProcedures", "TorcEngine", "TorcRDB", "TorcSnapshot"]),
         layer("TorcHTTPServer", on: ["TorcConnections", "TorcSnapshot", "CTorcBoard"]),
-        layer("TorcServer", on: ["TorcRedisServer", "TorcHTTPServer", "TorcConnections", "TorcStorage"]),
+        layer("TorcServer", on: ["TorcRedisServer", "TorcHTTPServer", "TorcConnections", "TorcCluster", "TorcStorage"]),
         tool("TorcHistory", on: ["TorcBase"]),
         tool(
             "TorcSimulator",

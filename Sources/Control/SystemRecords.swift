@@ -15,13 +15,3 @@ package protocol SystemRecords {
     /// True once this batch of the local store is on disk.
     func isDurable(_ batch: UInt64) -> Bool
 }
-
-extension Outcome {
-    /// Why an operation on an internal record failed.
-    package var reason: String {
-        switch self {
-        case .busy(let reason), .full(let reason): reason
-        default: unavailability ?? "their slot gave an answer of another kind"
-        }
-    }
-}

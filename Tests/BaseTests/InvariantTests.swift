@@ -10,7 +10,8 @@ final class InvariantTests: XCTestCase {
         let (child, errors) = (Process(), Pipe())
         child.executableURL = URL(fileURLWithPath: "/proc/self/exe")
         child.arguments = ["BaseTests.InvariantTests"]
-        child.environment = ProcessInfo.processInfo.environment.merging(["BREAKS_INVARIANT": "1", "SWIFT_BACKTRACE": "enable=no"]) { $1 }
+        child.environment = ProcessInfo.processInfo.environment.merging(["BREAKS_INVARIANT": "1", "SWIFT_BACKTRACE": "enable=no"])
+        { $1 }
         (child.standardOutput, child.standardError) = (FileHandle.nullDevice, errors)
         try child.run()
         let text = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)

@@ -1,4 +1,5 @@
 import Foundation
+import TorcInterface
 import TorcTestSupport
 import XCTest
 

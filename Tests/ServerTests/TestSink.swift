@@ -1,4 +1,5 @@
 import TorcCoordination
+import TorcInterface
 import TorcModel
 
 @testable import TorcConnections

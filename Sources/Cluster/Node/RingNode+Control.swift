@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcModel
 import TorcWire
 import TorcControl
@@ -59,4 +60,8 @@ extension RingNode {
         case .command(let question): completion(.rows(answerCommand(question)))
         }
     }
+}
+
+extension RingNode: UserStore {
+    package var isReady: Bool { phase == .ready }
 }

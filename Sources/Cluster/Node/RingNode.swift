@@ -1,6 +1,7 @@
 import TorcBase
 import TorcControl
 import TorcCoordination
+import TorcInterface
 import TorcMembership
 import TorcModel
 import TorcReplication
@@ -56,7 +57,6 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     package private(set) var layout: DatabaseLayout = .sharded
     /// Called when the ring's settings may have changed.
     package var onSettings: () -> Void = {}
-    /// Hears that `users` or `knowsUsers` have changed. `isLate`: the ring may have gone by these users for a while.
     package var onUsers: (_ isLate: Bool) -> Void = { _ in }
     /// A gap between two turns after which clients may have gone on at other nodes. An idle node ticks more often.
     package let pauseMin: Duration

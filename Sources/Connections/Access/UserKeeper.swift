@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCluster
+import TorcInterface
 import TorcModel
 import TorcRedis
 
@@ -16,8 +16,7 @@ package final class UserKeeper {
 
     private static let waitingMax = 1_024
 
-    private unowned let ring: RingNode
-    private unowned let host: any NodeHost
+    private unowned let ring: any UserStore
     private unowned let access: Access
     private var file: (digest: [UInt8], hash: PasswordHash)?
     /// True while `-reset-users` has not been applied to the ring.
@@ -30,8 +29,8 @@ package final class UserKeeper {
     /// The first is under way.
     private var edits: [(edit: Edit, take: Taker)] = []
 
-    package init(_ ring: RingNode, host: any NodeHost, _ access: Access) {
-        (self.ring, self.host, self.access) = (ring, host, access)
+    package init(_ ring: any UserStore, _ access: Access) {
+        (self.ring, self.access) = (ring, access)
         ring.onUsers = { [unowned access] in access.keeper?.follow(isLate: $0) }
         follow(isLate: true)
     }
@@ -59,7 +58,7 @@ package final class UserKeeper {
 
     private func read(_ users: RingUsers) -> UserBook {
         if let book = try? UserBook(users.book, after: access.book) { return book }
-        host.note(.error("the ring's users are of a later release, so this node lets nobody in: upgrade it"))
+        ring.note(.error("the ring's users are of a later release, so this node lets nobody in: upgrade it"))
         return UserBook(tokenKey: access.book.tokenKey, isOpen: false)
     }
 
@@ -71,9 +70,9 @@ package final class UserKeeper {
         guard edits.isEmpty, ring.now >= nextOffer else { return }
         nextOffer = ring.now + .seconds(1)
         change({ _ in 0 }) { [unowned self] in
-            guard case .failure(let fault) = $0, fault != lastComplaint, ring.phase == .ready else { return }
+            guard case .failure(let fault) = $0, fault != lastComplaint, ring.isReady else { return }
             lastComplaint = fault
-            host.note(.warning("the password of -password-file holds at this node only so far: \(fault.message.text)"))
+            ring.note(.warning("the password of -password-file holds at this node only so far: \(fault.message.text)"))
         }
     }
 
@@ -81,9 +80,9 @@ package final class UserKeeper {
         guard !hasComparedFile else { return }
         hasComparedFile = true
         let user = access.book[User.defaultName]
-        host.compute({ ScryptHasher().verdict(on: digest, of: user) }) { [self] verdict in
+        ring.compute({ ScryptHasher().verdict(on: digest, of: user) }) { [self] verdict in
             guard verdict == .wrong, user?.isOn == true else { return }
-            host.note(
+            ring.note(
                 .warning(
                     "-password-file is not used: the ring's default user has another password. CONFIG SET requirepass changes "
                         + "that; if it is lost, start one node once with -reset-users"))
@@ -107,7 +106,7 @@ package final class UserKeeper {
         var result = Result<Int, RedisFault>.success(0)
         access.clients.willHandOver()
         ring.changeUsers({ [self] stored, write in
-            host.compute({ draft.applying(edit, to: stored) }) {
+            ring.compute({ draft.applying(edit, to: stored) }) {
                 result = $0.map(\.reply)
                 write(try? $0.get().book)
             }
@@ -126,7 +125,7 @@ package final class UserKeeper {
     private func endReset() {
         guard resets else { return }
         resets = false
-        host.note(
+        ring.note(
             .warning("-reset-users: the ring's default user has all rights and the password of -password-file; drop the flag now")
         )
         follow(isLate: false)

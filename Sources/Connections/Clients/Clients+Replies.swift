@@ -1,5 +1,4 @@
-import TorcControl
-import TorcCoordination
+import TorcInterface
 import TorcModel
 
 /// Routes answers to their connections by token.

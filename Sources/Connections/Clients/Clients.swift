@@ -1,4 +1,4 @@
-import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis

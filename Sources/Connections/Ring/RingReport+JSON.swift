@@ -1,6 +1,4 @@
-import TorcControl
-import TorcCluster
-import TorcMembership
+import TorcInterface
 import TorcModel
 import TorcProtocol
 

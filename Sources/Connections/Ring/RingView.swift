@@ -1,10 +1,7 @@
 import TorcBase
-import TorcControl
-import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcRedis
-import TorcReplication
-import TorcServing
 import TorcWire
 
 /// The ring as this node knows it.
@@ -44,7 +41,7 @@ package protocol RingView: AnyObject {
     /// Explains why a node does not answer.
     func silenceReason(of node: NodeID) -> String
     /// The totals over this node's slots, and the number of slots that it should hold.
-    var counts: SlotCensus.Counts { get }
+    var counts: SlotCounts { get }
     var slotsTargeted: Int { get }
     /// The keys of the slots that this node leads.
     var keysLed: KeyCounts { get }
@@ -70,7 +67,7 @@ package protocol RingView: AnyObject {
     /// In milliseconds.
     func averageTTL(of database: Database) -> UInt64
     var slotOfEachShard: [Slot] { get }
-    var crossSlotCounts: CrossSlotTransactions.Counts { get }
+    var crossSlotCounts: CrossSlotCounts { get }
     var scriptTimeLimit: Duration { get }
     var runningScripts: [(procedure: Procedure, time: Duration)] { get }
     /// Ends the scripts that hold a slot at this node, and returns their number.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 
 /// The latest FLUSHDB, FLUSHALL and SWAPDB commands of all clients. They have a record of their own, so that a test suite that
@@ -6,34 +7,23 @@ import TorcModel
 ///
 /// Recording never delays or fails the command. A node tries again until its items are stored, and loses them if it dies first.
 package final class FlushLog {
-    package struct Item: Equatable, Sendable {
-        package let time: Timestamp
-        package let command: String
-        package let user: String
-        package let address: String
-
-        package init(time: Timestamp, command: String, user: String, address: String) {
-            (self.time, self.command, self.user, self.address) = (time, command, user, address)
-        }
-    }
-
     private static let itemsMax: Int = 100
     private static let writeEvery: Duration = .milliseconds(200)
 
     private unowned let local: any LocalNode
     private let records: any SystemRecords
-    private var unstored: [Item] = []
+    private var unstored: [RecordedFlush] = []
     private var isWriting: Bool = false
     private var nextWrite: Instant = .zero
 
     package init(_ local: any LocalNode, records: any SystemRecords) { (self.local, self.records) = (local, records) }
 
-    package func add(_ item: Item) { unstored = unstored.suffix(Self.itemsMax - 1) + [item] }
+    package func add(_ item: RecordedFlush) { unstored = unstored.suffix(Self.itemsMax - 1) + [item] }
 
     package func onTick() {
         guard !unstored.isEmpty, !isWriting, local.now >= nextWrite else { return }
         (isWriting, nextWrite) = (true, local.now + Self.writeEvery)
-        let new: [Item] = unstored
+        let new: [RecordedFlush] = unstored
         read { [unowned self] stored, condition in
             guard let condition else { return isWriting = false }
             var writer: ByteWriter = ByteWriter()
@@ -47,36 +37,21 @@ package final class FlushLog {
     }
 
     /// Oldest first.
-    func list(_ completion: @escaping ([Item]) -> Void) {
+    func list(_ completion: @escaping ([RecordedFlush]) -> Void) {
         read { [unowned self] stored, _ in completion(Self.merged(stored, unstored)) }
     }
 
     /// An earlier write with an unknown outcome may have stored some of the new items.
-    private static func merged(_ stored: [Item], _ new: [Item]) -> [Item] {
+    private static func merged(_ stored: [RecordedFlush], _ new: [RecordedFlush]) -> [RecordedFlush] {
         (stored + new.filter { !stored.contains($0) }).sorted { $0.time < $1.time }.suffix(itemsMax)
     }
 
     /// - Parameter completion: gets no condition if the record could not be read.
-    private func read(_ completion: @escaping ([Item], Expectation?) -> Void) {
+    private func read(_ completion: @escaping ([RecordedFlush], Expectation?) -> Void) {
         records.submit(.get, on: RingNote.flushes.name) { outcome in
             guard case .found(let entry) = outcome else { return completion([], outcome == .notFound ? .absent : nil) }
             var reader: ByteReader = ByteReader(entry.value)
             completion((try? reader.readArray(elementBytesMin: 20)) ?? [], .version(entry.version))
         }
-    }
-}
-
-// The form is on disk: do not change it.
-extension FlushLog.Item: WireFormat {
-    package func write(to writer: inout ByteWriter) {
-        writer.write(time)
-        for text in [command, user, address] { writer.write(text) }
-    }
-
-    package init(from reader: inout ByteReader) throws(DecodeError) {
-        let max: Int = Limits.keyBytesMax
-        try self.init(
-            time: reader.read(), command: reader.readString(max: max), user: reader.readString(max: max),
-            address: reader.readString(max: max))
     }
 }

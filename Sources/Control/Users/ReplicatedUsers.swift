@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcWire
 
@@ -10,17 +11,8 @@ import TorcWire
 /// - A change is answered once the reachable nodes have it on disk, so a power failure cannot restore a revoked password.
 /// - They are the first message on every link, so a node has them before it enters the ring.
 package final class ReplicatedUsers {
-    package enum ChangeResult: Equatable, Sendable {
-        case done
-        /// Nothing was changed.
-        case failed(String)
-        /// The change may have been written, or may yet be.
-        case unknown(String)
-    }
-
-    /// Gets the encoded users and calls back, at once or later, with the new ones or nil for no change. Runs again after a conflict.
-    package typealias Change = (_ book: [UInt8]?, _ write: @escaping ([UInt8]?) -> Void) -> Void
-    package typealias Completion = (ChangeResult) -> Void
+    package typealias Change = UserStore.Change
+    package typealias Completion = (UserChangeResult) -> Void
 
     private static let triesMax: Int = 32
     /// Bounds the wait for a reachable node whose disk is stuck.

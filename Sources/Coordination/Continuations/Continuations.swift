@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 
 /// Drives the commands that take more than one request.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 
 /// Ends requests, and says why when one could not be served in time.

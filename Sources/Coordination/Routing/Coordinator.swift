@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcReplication
 import TorcServing
@@ -13,7 +14,7 @@ import TorcWire
 ///
 /// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
 /// moment every write with a client's id counts as a retry.
-package final class Coordinator: LocalCoordinator {
+package final class Coordinator: LocalCoordinator, RequestTaker {
     /// Well below the time for which request ids are kept (`RequestTable`).
     private static let sleepMin = Duration.seconds(5)
 

@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcModel
 
 /// A client's procedure or batch on keys of several slots or databases.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcReplication
 import TorcServing
@@ -8,16 +9,6 @@ package final class CrossSlotTransactions: CoordinatorPart {
     /// A failover may use up the whole deadline, and then costs an attempt too.
     private static let attemptsMin: Int = 3
     private static let contendedTimeoutsMax: Int = 16
-    package struct Counts {
-        package var completed: UInt64 = 0
-        /// Attempts that lost a reservation, to an older transaction or to a failover.
-        package var retries: UInt64 = 0
-        /// Executions of their commands. Each round of fetches adds one.
-        package var runs: UInt64 = 0
-
-        package init() {}
-    }
-
     /// Each thread needs its own Lua interpreter.
     private static let threadsMax: Int = 16
     private static let pollInterval: Duration = .milliseconds(1)
@@ -27,7 +18,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// Asked when a procedure that was sent to one slot turns out to need others. If it says no, the client gets the refusal.
     package var mayEscalate: (Procedure) -> Bool = { _ in true }
-    package private(set) var counts: Counts = Counts()
+    package private(set) var counts: CrossSlotCounts = CrossSlotCounts()
     let hotPages: HotPages = HotPages()
     /// When to poll the drivers' threads again; nil if no driver is computing.
     private var pollAt: Instant?

@@ -1,5 +1,4 @@
 import TorcBase
-import TorcCluster
 import TorcModel
 import TorcProtocol
 import TorcRedis

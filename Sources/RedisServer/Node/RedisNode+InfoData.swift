@@ -1,5 +1,6 @@
 import TorcConnections
 import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcRedis
 import TorcUV
@@ -110,7 +111,7 @@ extension RedisNode {
     }
 
     private var crossSlotFields: [(String, String)] {
-        let counts: CrossSlotTransactions.Counts = ring?.crossSlotCounts ?? CrossSlotTransactions.Counts()
+        let counts: CrossSlotCounts = ring?.crossSlotCounts ?? CrossSlotCounts()
         return [
             ("cross_slot_transactions", "\(counts.completed)"), ("cross_slot_retries", "\(counts.retries)"),
             ("cross_slot_runs", "\(counts.runs)"),

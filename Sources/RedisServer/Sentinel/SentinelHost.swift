@@ -1,5 +1,4 @@
 import TorcBase
-import TorcCluster
 import TorcConnections
 import TorcModel
 import TorcUV

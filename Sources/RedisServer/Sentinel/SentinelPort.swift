@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcConnections
 import TorcCrypto
 import TorcModel

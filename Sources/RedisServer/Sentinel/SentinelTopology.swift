@@ -1,4 +1,3 @@
-import TorcCluster
 import TorcModel
 import TorcRedis
 

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcStore
 import TorcWire
@@ -162,7 +163,7 @@ package final class Replica {
     }
 
     func setSlots(_ slots: SlotSet) {
-        let before: SlotCensus.Counts = census
+        let before: SlotCounts = census
         slotTallies = SlotTallies(slots, spansRing: slots.count == node.ringSlotCount, in: node.tallies)
         isPlaceholder = false
         node.replace(before, by: census)

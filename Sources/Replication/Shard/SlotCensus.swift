@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcModel
 import TorcStore
 
@@ -9,36 +10,7 @@ import TorcStore
 /// - a shard that is not in `unsettled` is at rest (`StatusReporter.isAtRest`), unless its leader has fallen silent;
 /// - a shard in `steady` is led steadily (`Admission.isLedSteadily`).
 package final class SlotCensus {
-    package struct Counts: Equatable, Sendable {
-        /// The slots with a whole or partial copy here.
-        package var held = 0
-        /// Slots that this node leads, and those of them that are open.
-        package var led = 0
-        package var open = 0
-        /// Slots that this node led before it started, not yet opened again.
-        package var toReopen = 0
-        package var keys: UInt64 = 0
-        package var keysLed: UInt64 = 0
-        /// The size of keys and values.
-        package var bytes: UInt64 = 0
-        package var bytesLed: UInt64 = 0
-
-        /// An upper bound of the shards that this node has yet to open.
-        var mayOpen: Int { led - open + toReopen }
-
-        static func &+= (one: inout Counts, other: Counts) {
-            one.held += other.held
-            one.led += other.led
-            one.open += other.open
-            one.toReopen += other.toReopen
-            one.keys &+= other.keys
-            one.keysLed &+= other.keysLed
-            one.bytes &+= other.bytes
-            one.bytesLed &+= other.bytesLed
-        }
-    }
-
-    package private(set) var counts = Counts()
+    package private(set) var counts = SlotCounts()
     /// Shards that have changed since they were last seen at rest: there may be something to do, or to wait for.
     package private(set) var unsettled = ShardSet()
     /// Shards that were seen to be led steadily and have not changed since (`Admission.isLedSteadily`).
@@ -64,7 +36,7 @@ package final class SlotCensus {
     func settle(_ shard: ShardID) { unsettled.remove(shard) }
 
     /// A shard has gained slots.
-    func replace(_ old: Counts, by new: Counts) {
+    func replace(_ old: SlotCounts, by new: SlotCounts) {
         counts.held += new.held - old.held
         counts.led += new.led - old.led
         counts.open += new.open - old.open
@@ -112,10 +84,13 @@ package final class SlotCensus {
 
 extension Replica {
     /// This shard's contribution to the census.
-    var census: SlotCensus.Counts {
-        SlotCensus.Counts(
-            held: holding == .nothing ? 0 : slotCount, led: leadership == nil ? 0 : slotCount,
-            open: leadership?.phase == .open ? slotCount : 0, toReopen: mustReopen ? slotCount : 0, keys: tally.keys,
-            keysLed: leadership == nil ? 0 : tally.keys, bytes: tally.bytes, bytesLed: leadership == nil ? 0 : tally.bytes)
+    var census: SlotCounts {
+        var counts: SlotCounts = SlotCounts()
+        (counts.keys, counts.bytes) = (tally.keys, tally.bytes)
+        if holding != .nothing { counts.held = slotCount }
+        if leadership != nil { (counts.led, counts.keysLed, counts.bytesLed) = (slotCount, counts.keys, counts.bytes) }
+        if leadership?.phase == .open { counts.open = slotCount }
+        if mustReopen { counts.toReopen = slotCount }
+        return counts
     }
 }

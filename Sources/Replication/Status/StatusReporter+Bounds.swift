@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 
 extension StatusReporter {
     /// The queues that are over their limits, and the cached counts that differ from a recount.
@@ -28,6 +29,6 @@ extension StatusReporter {
     }
 
     private var isCensusRight: Bool {
-        replicator.census.counts == replicator.replicas.reduce(into: SlotCensus.Counts()) { $0 &+= $1.census }
+        replicator.census.counts == replicator.replicas.reduce(into: SlotCounts()) { $0 &+= $1.census }
     }
 }

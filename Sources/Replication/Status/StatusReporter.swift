@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcModel
 import TorcWire
 
@@ -19,7 +20,7 @@ package final class StatusReporter: ReplicationPart {
     }
 
     package func status(keysLed: UInt64) -> NodeStatus {
-        let counts: SlotCensus.Counts = replicator.census.counts
+        let counts: SlotCounts = replicator.census.counts
         return NodeStatus(
             targets: UInt32(replicator.targets.placesHeld(by: me.node)), holds: UInt32(clamping: counts.held),
             leads: UInt32(clamping: counts.open), keys: counts.keys, keysLed: keysLed, bytes: counts.bytes,

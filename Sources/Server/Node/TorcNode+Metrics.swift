@@ -1,6 +1,7 @@
 import TorcBase
 import TorcControl
 import TorcCoordination
+import TorcInterface
 import TorcMembership
 import TorcModel
 import TorcReplication
@@ -64,7 +65,7 @@ extension TorcNode {
     }
 
     private func measureCrossSlot(_ text: inout MetricsText) {
-        let counts: CrossSlotTransactions.Counts = ringNode.coordinator.crossSlot.counts
+        let counts: CrossSlotCounts = ringNode.coordinator.crossSlot.counts
         text.add(
             "torc_cross_slot_transactions_total", .counter, "Cross-slot transactions that this node has completed.",
             counts.completed)

@@ -1,4 +1,5 @@
 import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcUV
@@ -7,7 +8,7 @@ extension TorcNode {
     /// With one more script a turn is still well below the second for which peers wait.
     private static let turnMicrosecondsMax: UInt64 = 100_000
 
-    var crossSlotCounts: CrossSlotTransactions.Counts { ringNode.coordinator.crossSlot.counts }
+    var crossSlotCounts: CrossSlotCounts { ringNode.coordinator.crossSlot.counts }
     var scriptTimeLimit: Duration { ringNode.service.longCommands.scriptTimeLimit }
     var runningScripts: [(procedure: Procedure, time: Duration)] { ringNode.service.longCommands.runningScripts }
 

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcControl
 import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcRedis
 import TorcReplication
@@ -56,7 +57,7 @@ extension TorcNode: RingView {
     func silenceReason(of node: NodeID) -> String { ringNode.silenceReason(of: node) }
 
     var appliedWriteCount: UInt64 { ringNode.replicator.appliedWriteCount }
-    var counts: SlotCensus.Counts { ringNode.replicator.census.counts }
+    var counts: SlotCounts { ringNode.replicator.census.counts }
     var keysLed: KeyCounts {
         _ = now
         return ringNode.service.keyQueries.keysLed()
@@ -88,7 +89,7 @@ extension TorcNode: RingView {
     func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
 
     func noteFlush(_ command: String, at time: Timestamp, user: String, address: String) {
-        let item: FlushLog.Item = FlushLog.Item(time: time, command: command, user: user, address: address)
+        let item: RecordedFlush = RecordedFlush(time: time, command: command, user: user, address: address)
         log.unrecorded.info("\(user) at \(address) sends \(command)")
         ringNode.history.flushes.add(item)
     }

@@ -7,7 +7,7 @@ extension TorcNode {
 
     func wireUsers() {
         clients.access.isForLoopbackWhileOpen = !options.insecure
-        clients.access.keeper = UserKeeper(ringNode, host: self, clients.access)
+        clients.access.keeper = UserKeeper(ringNode, clients.access)
     }
 
     func usePasswordFile() throws(StartError) {

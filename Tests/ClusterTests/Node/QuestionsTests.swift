@@ -1,4 +1,5 @@
 @testable import TorcControl
+import TorcInterface
 import TorcModel
 import TorcWire
 import XCTest

@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcTestSupport
 import TorcWire
 import XCTest

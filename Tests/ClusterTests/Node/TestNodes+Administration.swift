@@ -1,3 +1,5 @@
+import TorcInterface
+
 @testable import TorcControl
 @testable import TorcCluster
 

@@ -1,5 +1,6 @@
 import Synchronization
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcTestStore
 import TorcTestSupport

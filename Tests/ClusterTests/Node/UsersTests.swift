@@ -1,5 +1,6 @@
 @testable import TorcControl
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcWire
 import XCTest
@@ -10,7 +11,7 @@ import XCTest
 final class UsersTests: XCTestCase {
     private static let slots = (TestNodes.slots + [RingUsers.slot]).sorted()
     private let nodes = TestNodes()
-    private var ends: [ReplicatedUsers.ChangeResult] = []
+    private var ends: [UserChangeResult] = []
 
     /// Each adds a byte to the book, all at once.
     private func change(at hosts: [TestHost]) {

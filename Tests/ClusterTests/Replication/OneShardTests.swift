@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcModel
 import XCTest
 

@@ -1,3 +1,4 @@
+import TorcInterface
 import TorcTestRandom
 import TorcBase
 import TorcCoordination

@@ -1,6 +1,7 @@
 @testable import TorcControl
 import TorcBase
 import TorcCluster
+import TorcInterface
 import TorcModel
 import XCTest
 

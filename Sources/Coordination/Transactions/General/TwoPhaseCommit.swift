@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcInterface
 import TorcModel
 
 /// Commits a plan slot by slot (docs/design/cross-slot.md#two-phase-commit). The *home* is the slot that records the decision.

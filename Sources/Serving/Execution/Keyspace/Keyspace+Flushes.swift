@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcInterface
 import TorcModel
 import TorcReplication
 import TorcStore

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcInterface
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -44,7 +45,7 @@ final class Evictor: ServingPart {
 
     private var usage: [DatabaseUsage] = []
     /// The census as of `usage`; nil if that is out of date for another reason.
-    private var reviewed: SlotCensus.Counts?
+    private var reviewed: SlotCounts?
     /// One for each of `pools`.
     private var paces: [Pace] = []
     /// Caches whether a sharded database 0 has keys with a TTL here, since finding out visits every slot.

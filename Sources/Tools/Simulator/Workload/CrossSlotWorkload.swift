@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCoordination
+import TorcInterface
 import TorcModel
 
 /// Clients of cross-slot transactions, in four slots of their own.

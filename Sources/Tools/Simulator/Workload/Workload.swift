@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCoordination
 import TorcHistory
+import TorcInterface
 import TorcModel
 import TorcReplication
 

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCluster
 import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcStore

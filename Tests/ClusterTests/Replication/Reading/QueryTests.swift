@@ -1,5 +1,6 @@
 import Foundation
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcTestShards
 import XCTest

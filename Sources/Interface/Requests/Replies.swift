@@ -1,5 +1,4 @@
 import TorcModel
-import TorcWire
 
 /// Receives the answers to clients' requests. Each token is answered once.
 package protocol Replies: AnyObject {

@@ -1,8 +1,6 @@
-import TorcCoordination
 import TorcModel
 
-/// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Clients`,
-/// which is its `Replies`.
+/// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Replies`.
 package protocol RequestTaker: AnyObject {
     /// True if pipelines have to slow down, or requests will be refused.
     var isNearlyFull: Bool { get }
@@ -20,5 +18,3 @@ package protocol RequestTaker: AnyObject {
     func isWaiting(_ token: UInt64) -> Bool
     func prefetch(_ requests: UnsafeBufferPointer<RequestView>)
 }
-
-extension Coordinator: RequestTaker {}
