@@ -12,6 +12,20 @@ import XCTest
 @testable import TorcStore
 
 final class RingNodeTests: XCTestCase {
+    func test_status_ofANodeThatCatchesUp_waitsForReadinessUntilItIsReady() throws {
+        let nodes = TestNodes()
+        let node = try XCTUnwrap(nodes.join(TestNodes.settings(2), through: nodes.found()).node)
+        var hasLackedNothing = false
+        XCTAssertTrue(
+            nodes.run(until: {
+                guard node.phase == .catchingUp else { return node.phase == .ready }
+                XCTAssertTrue(node.status().waiting.contains { $0.what == "readiness" })
+                hasLackedNothing = hasLackedNothing || node.unreadiness == nil
+                return false
+            }))
+        XCTAssertTrue(hasLackedNothing)
+    }
+
     private let nodes = TestNodes()
 
     private func writeAll(_ host: TestHost) {

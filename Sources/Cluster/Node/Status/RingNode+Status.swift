@@ -93,8 +93,8 @@ extension RingNode {
     }
 
     private var readiness: [NodeStatus.Waiting] {
-        guard phase == .catchingUp || phase == .returning, let unreadiness else { return [] }
-        return [.init(what: "readiness", waitingFor: unreadiness)]
+        guard phase == .catchingUp || phase == .returning else { return [] }
+        return [.init(what: "readiness", waitingFor: unreadiness ?? "its next check of readiness")]
     }
 
     private func evictionsThatWait() -> [NodeStatus.Waiting] {
