@@ -9,7 +9,7 @@ extension RingNode {
         replicatedSettings.send(to: record.node)
         hub.welcome(record.node)
         replicator.onSessionOpened(withGateway: record.member)
-        channels.onLinkOpened(with: record.node, incarnation: record.incarnation, isGateway: true)
+        channels.onLinkOpened(with: record.node, isGateway: true)
     }
 
     func openLink(throughTunnelTo gateway: NodeID) {
@@ -19,12 +19,12 @@ extension RingNode {
         channels.onLinkOpened(with: gateway, isGateway: true)
     }
 
-    func closeLink(toGateway gateway: NodeID, wasSilent: Bool) {
+    func closeLink(toGateway gateway: NodeID, silentProcess: UInt64?) {
         links.close(to: gateway)
         replicatedUsers.forget(gateway)
         surveys.onLinkClosed(with: gateway)
         replicator.onSessionClosed(withGateway: gateway)
-        channels.onLinkClosed(with: gateway, wasSilent: wasSilent)
+        channels.onLinkClosed(with: gateway, silentProcess: silentProcess)
         if !settings.isGateway { hub.broadcast(.departed(gateway)) }
     }
 
@@ -68,7 +68,7 @@ extension RingNode {
         introduceClock(to: record.node)
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
-        channels.onLinkOpened(with: record.node, incarnation: record.incarnation)
+        channels.onLinkOpened(with: record.node)
         connectivity.onLinkOpened(hasLeft: false)
     }
 

@@ -178,6 +178,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
         channels = ChannelRouter(outbox: outbox)
         if settings.isGateway { gateway = Gateway(self, router: router, reach: reach) }
         channels.mayLead = !settings.isGateway
+        channels.process = { [unowned self] in process(of: $0) }
         channels.changes.onWanted = { [unowned self] in service.keyEvents.changes = $0 ? channels.changes : nil }
         replicator.isGateway = settings.isGateway
         replicator.confirmations.setClock { [unowned host] in host.readClock() }

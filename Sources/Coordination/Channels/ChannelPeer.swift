@@ -20,7 +20,6 @@ final class ChannelPeer {
     private let outbox: any Outbox
     /// False for a gateway.
     var mayLead: Bool = true
-    var incarnation: UInt64 = 0
     var publishesAfterCommits: Bool = false
     var interests = TopicTable<Int>()
     /// Whether the peer has subscribed to `Topic.changes`, and whether it is owed an `Invalidation.gap`.

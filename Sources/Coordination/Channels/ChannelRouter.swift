@@ -36,6 +36,8 @@ package final class ChannelRouter {
     package var onPublication: (Topic, UnsafeRawBufferPointer) -> Void = { _, _ in }
     /// Called when the local subscribers may have missed messages.
     package var onGap: () -> Void = {}
+    /// A number that changes when a linked node restarts.
+    package var process: (NodeID) -> UInt64 = { _ in 0 }
     /// True while another node has a monitor, and so wants to hear this node's commands.
     package private(set) var isMonitored: Bool = false
     package var onMonitoredChange: () -> Void = {}
@@ -69,7 +71,7 @@ package final class ChannelRouter {
     /// For each node whose link has closed, how many messages had been published before the first that it may have missed.
     private var unlinked: NodeTable<UInt64> = NodeTable()
     /// The nodes whose link has ended in silence, each with the last tick to wait for it.
-    private var vanished: NodeTable<(incarnation: UInt64, lastTick: Int)> = NodeTable()
+    private var vanished: NodeTable<(process: UInt64, lastTick: Int)> = NodeTable()
     #if DEFECTS
         package var defect: Defect?
     #endif
@@ -179,14 +181,13 @@ package final class ChannelRouter {
 
     // MARK: Inputs
 
-    package func onLinkOpened(with node: NodeID, incarnation: UInt64 = 0, isGateway: Bool = false) {
+    package func onLinkOpened(with node: NodeID, isGateway: Bool = false) {
         defer {
             updateIsMonitored()
             changes.onLinkChanged(isLossOfLeader: false)
         }
         let peer = ChannelPeer(node, outbox)
-        (peer.mayLead, peer.incarnation) = (!isGateway, incarnation)
-        if let earlier = vanished[node].take(), earlier.incarnation != incarnation { onGap() }
+        peer.mayLead = !isGateway
         closePeer(node)
         peers[node] = peer
         if let before = unlinked[node], before < publishedCount { peer.reportGap() }
@@ -197,11 +198,12 @@ package final class ChannelRouter {
         if expected[node] != nil { peer.mark() }
     }
 
-    package func onLinkClosed(with node: NodeID, wasSilent: Bool = false) {
+    /// - Parameter silentProcess: the `process` at its other end, if the link had fallen silent.
+    package func onLinkClosed(with node: NodeID, silentProcess: UInt64? = nil) {
         let mayHaveLed: Bool = peers[node]?.mayLead == true
         // Gateways vanish with their applications' machines, so only those count that have published to this node.
-        if wasSilent, let peer = peers[node], mayHaveLed || peer.heardAt != nil {
-            vanished[node] = (peer.incarnation, ticks + Self.returnTicks)
+        if let silentProcess, mayHaveLed || peers[node]?.heardAt != nil {
+            vanished[node] = (vanished[node]?.process ?? silentProcess, ticks + Self.returnTicks)
         }
         closePeer(node)
         updateIsMonitored()
@@ -255,8 +257,7 @@ package final class ChannelRouter {
         for peer in peers.values { peer.onTick() }
         for node in expected.sortedNodes where expected[node] ?? 0 <= ticks { expected[node] = nil }
         for node in vanished.sortedNodes where vanished[node]?.lastTick ?? 0 <= ticks {
-            vanished[node] = nil
-            onGap()
+            if vanished[node].take()?.process != process(node) || peers[node] == nil { onGap() }
         }
         resumeWaiting()
     }

@@ -170,15 +170,15 @@ final class ChannelRouterTests: XCTestCase {
     }
 
     func test_linkThatEndsInSilence_isAGap_unlessTheSameProcessReturns() throws {
-        for (incarnation, isGap) in [(nil, true), (2, true), (1, false)] as [(UInt64?, Bool)] {
+        for (returning, isGap) in [(nil, true), (2, true), (1, false)] as [(UInt64?, Bool)] {
             let (here, there) = try linked()
             var gaps = 0
             there.router.onGap = { gaps += 1 }
-            there.router.onLinkOpened(with: here.id, incarnation: 1)
-            there.router.onLinkClosed(with: here.id, wasSilent: true)
-            if let incarnation { there.router.onLinkOpened(with: here.id, incarnation: incarnation) }
+            there.router.onLinkClosed(with: here.id, silentProcess: 1)
+            there.router.process = { _ in returning ?? 1 }
+            if returning != nil { there.router.onLinkOpened(with: here.id) }
             for _ in 0..<100 { there.router.onTick() }
-            XCTAssertEqual(gaps, isGap ? 1 : 0, "\(String(describing: incarnation))")
+            XCTAssertEqual(gaps, isGap ? 1 : 0, "\(String(describing: returning))")
         }
     }
 
@@ -190,7 +190,7 @@ final class ChannelRouterTests: XCTestCase {
             there.router.onLinkOpened(with: here.id, isGateway: true)
             if hasPublished { here.publish(on: news) }
             here.pass(to: there)
-            there.router.onLinkClosed(with: here.id, wasSilent: true)
+            there.router.onLinkClosed(with: here.id, silentProcess: 1)
             for _ in 0..<100 { there.router.onTick() }
             XCTAssertEqual(gaps, hasPublished ? 1 : 0)
         }

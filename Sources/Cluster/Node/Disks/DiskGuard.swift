@@ -37,6 +37,9 @@ final class DiskGuard {
     /// How far the member's disk is, by its own last report.
     func testimony(of member: Member) -> Testimony? { disks[member.node].flatMap { $0.member == member ? $0.testimony : nil } }
 
+    /// Which start of the node is at the other end of its link, once it has said so.
+    func life(of node: NodeID) -> UInt64? { disks[node]?.life }
+
     // MARK: Links
 
     func acquaintance(_ node: NodeID) -> HandshakeRules.Acquaintance? {

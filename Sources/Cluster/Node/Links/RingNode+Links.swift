@@ -48,7 +48,7 @@ extension RingNode {
         }
         replicator.onSessionOpened(with: record.member, now: now)
         coordinator.onSessionOpened(with: record.node)
-        channels.onLinkOpened(with: record.node, incarnation: record.incarnation)
+        channels.onLinkOpened(with: record.node)
     }
 
     /// Whether there is an open link to `node` on which nothing that counts is said or taken yet.
@@ -59,8 +59,8 @@ extension RingNode {
 
     func closeLink(with node: NodeID) {
         releaseLateRequests(of: node)
-        let wasSilent: Bool = silence(of: node) ?? .zero >= ReachWatch.quietMax
-        guard !links.isGateway(node) else { return closeLink(toGateway: node, wasSilent: wasSilent) }
+        let silentProcess: UInt64? = silence(of: node) ?? .zero >= ReachWatch.quietMax ? process(of: node) : nil
+        guard !links.isGateway(node) else { return closeLink(toGateway: node, silentProcess: silentProcess) }
         links.close(to: node)
         diskGuard.onLinkClosed(with: node)
         _ = heldLinks.release(node)
@@ -68,11 +68,14 @@ extension RingNode {
         surveys.onLinkClosed(with: node)
         replicator.onSessionClosed(with: node, now: now)
         coordinator.onSessionClosed(with: node)
-        channels.onLinkClosed(with: node, wasSilent: wasSilent)
+        channels.onLinkClosed(with: node, silentProcess: silentProcess)
         membership?.onDisconnect(node, now: now)
         relays.onLinkClosed(with: node)
         gateway?.tunnels.onLinkClosed(with: node)
     }
+
+    /// Gateways hear of no lives. The incarnation serves there, although it also rises when a node refutes a suspicion.
+    func process(of node: NodeID) -> UInt64 { diskGuard.life(of: node) ?? ring.record(of: node)?.incarnation ?? 0 }
 
     /// Nobody accepts connections where `node` should be.
     package func onLinkRefused(by node: NodeID) {
