@@ -25,13 +25,12 @@ def metric(node: Node, name: str) -> int:
 
 @unittest.skipUnless(settings.target == "torc", "about Torc")
 class OnARing(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls) -> None:
-        cls.ring = cls.enterClassContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
-        follower = next(node for node in cls.ring.nodes if node is not cls.ring.leader("key"))
-        cls.client = cls.enterClassContext(redis.Redis(*follower.address, socket_timeout=120))
+    """Each test has its own ring. Otherwise its writes would also log the expiry of the request ids that earlier tests have left."""
 
     def setUp(self) -> None:
+        self.ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
+        follower = next(node for node in self.ring.nodes if node is not self.ring.leader("key"))
+        self.client = self.enterContext(redis.Redis(*follower.address, socket_timeout=120))
         self.random = random.Random(61)
 
     def send(self, commands: list[tuple], pipeline: int) -> None:
@@ -63,14 +62,10 @@ class OnARing(unittest.TestCase):
             self.assert_cheap(updates, pipeline)
 
 
-class LargeSet(OnARing):
-    """It has its own ring. Loading takes so long that the next writes would also log the expiry of all earlier request ids."""
-
+class Costs(OnARing):
     def test_trees_of_four_levels(self) -> None:
         self.assert_sorted_set_is_cheap(250_000)
 
-
-class Costs(OnARing):
     def test_strings(self) -> None:
         for size in (3_000, 1_250_000, 6_000_000):
             key = f"string{size}"
