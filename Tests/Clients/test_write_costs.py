@@ -11,7 +11,7 @@ import urllib.request
 import redis
 
 import settings
-from processes import HOST, Node, Ring, until
+from processes import HOST, Node, Ring, run, until
 
 # Beyond the command's arguments, on average and on each node.
 LOGGED_BYTES_MAX = 600
@@ -29,6 +29,9 @@ class OnARing(unittest.TestCase):
 
     def setUp(self) -> None:
         self.ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3, "-fsync", "always", storage="rocksdb")))
+        # A new ring logs the start of its history, some 9 KB, about a second after it is ready.
+        query = [f"{settings.binaries}/torc", "-server", f"{HOST}:{self.ring.nodes[0].port}", "QUERY", "-1"]
+        until(lambda: run(query, 30)[0] == 0, 30, "the ring has a history")
         follower = next(node for node in self.ring.nodes if node is not self.ring.leader("key"))
         self.client = self.enterContext(redis.Redis(*follower.address, socket_timeout=120))
         self.random = random.Random(61)
