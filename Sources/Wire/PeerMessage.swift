@@ -8,6 +8,8 @@ import TorcModel
 package enum PeerMessage: Equatable, Sendable {
     /// Nothing but a sign of life.
     case keepAlive
+    /// The sender's monotonic time, which holds for the messages that follow on a direct link.
+    case sentAt(Instant)
     indirect case health(HealthProbe)
 
     // What the ring knows
@@ -90,6 +92,9 @@ package enum PeerMessage: Equatable, Sendable {
     indirect case provisional(ProvisionalResponses)
     /// The numbers of writes whose clients have given up. Those that the leader has not taken up yet must not run.
     case withdraw([UInt64])
+    /// From a leader that has received requests late. The answer follows all withdrawals that are due.
+    case withdrawalQuery
+    case withdrawalsSent
 
     /// A link or a tunnel through a third node.
     indirect case relay(RelayMessage)
@@ -142,7 +147,7 @@ package enum PeerMessage: Equatable, Sendable {
 extension PeerMessage: WireFormat {
     /// The numbers are on the wire: do not change them.
     private enum Kind: UInt8 {
-        case keepAlive = 1
+        case keepAlive = 1, sentAt = 7
         case records = 2, configurationDigest = 3, configurations = 4, settings = 5, users = 6
         case append = 10, memberState = 11, acknowledge = 12, confirmRequest = 13, confirmation = 14
         case stopping = 15, settled = 16, shortage = 17
@@ -151,7 +156,8 @@ extension PeerMessage: WireFormat {
         case awaited = 27
         case learn = 30, fetch = 31, supply = 32, dropQuery = 33, dropGranted = 34
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
-        case request = 40, response = 41, requests = 42, responses = 43, provisional = 44, withdraw = 48
+        case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
+        case withdraw = 48, withdrawalQuery = 57, withdrawalsSent = 58
         case relay = 110
         case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164, feed = 165
         case farewell = 45, farewellHeard = 46, disk = 47
@@ -169,6 +175,7 @@ extension PeerMessage: WireFormat {
     package func write(to writer: inout ByteWriter) {
         switch self {
         case .keepAlive: writer.write(Kind.keepAlive.rawValue)
+        case .sentAt(let time): Self.write(.sentAt, time.microseconds, to: &writer)
         case .health(let body): Self.write(.health, body, to: &writer)
         case .settings(let body): Self.write(.settings, body, to: &writer)
         case .users(let body): Self.write(.users, body, to: &writer)
@@ -227,6 +234,8 @@ extension PeerMessage: WireFormat {
         case .responses(let run): Self.write(.responses, run, to: &writer)
         case .provisional(let body): Self.write(.provisional, body, to: &writer)
         case .withdraw(let numbers): Self.write(.withdraw, numbers, to: &writer)
+        case .withdrawalQuery: writer.write(Kind.withdrawalQuery.rawValue)
+        case .withdrawalsSent: writer.write(Kind.withdrawalsSent.rawValue)
         case .relay(let body): Self.write(.relay, body, to: &writer)
         case .farewell: writer.write(Kind.farewell.rawValue)
         case .farewellHeard: writer.write(Kind.farewellHeard.rawValue)
@@ -271,6 +280,7 @@ extension PeerMessage: WireFormat {
         guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid("message kind") }
         switch kind {
         case .keepAlive: self = .keepAlive
+        case .sentAt: self = .sentAt(Instant(microseconds: try reader.readUInt64()))
         case .health: self = .health(try reader.read())
         case .settings: self = .settings(try reader.read())
         case .users: self = .users(try reader.read())
@@ -321,6 +331,8 @@ extension PeerMessage: WireFormat {
         case .response: self = .response(try reader.read())
         case .requests: self = .requests(try reader.read())
         case .withdraw: self = .withdraw(try reader.readArray(elementBytesMin: 8))
+        case .withdrawalQuery: self = .withdrawalQuery
+        case .withdrawalsSent: self = .withdrawalsSent
         case .responses: self = .responses(try reader.read())
         case .provisional: self = .provisional(try reader.read())
         case .relay: self = .relay(try reader.read())

@@ -47,6 +47,8 @@ class NodeBehindDoor(Node):
         super().__init__(ring, number, port)
         self.door = kind(self, door)
 
+    def advertised_port(self): return self.door.port
+
     def start(self, *seeds):
         join = ['-join', ','.join(f'{HOST}:{seed.door.port}' for seed in seeds)] if seeds else []
         self.launch([self.ring.program, '-id', self.name, '-addr', f'{HOST}:{self.port}', '-advertise', f'{HOST}:{self.door.port}',

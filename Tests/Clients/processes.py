@@ -212,6 +212,8 @@ class Node(Server):
                     self.ring.environment(self))
         return self
 
+    def advertised_port(self): return self.port
+
     def is_ready(self):
         if not self.is_alive():
             with open(os.path.join(self.folder, 'log')) as file: end = file.read()[-600:]
@@ -300,7 +302,7 @@ class Ring:
 
         def named():
             port = leader_port(self.nodes[0], slot)
-            return next((node for node in self.nodes if node.port == port), None)
+            return next((node for node in self.nodes if node.advertised_port() == port), None)
         return until(named, 30, f'slot {slot} is led')
 
     def order(self, *words):

@@ -105,7 +105,8 @@ final class PeerMessageTests: XCTestCase {
             .dropGranted(item), .dropDelayed(DropDelay(item, .incomplete, nodes: [member.node])), .farewell, .farewellHeard,
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),
             .channels(.publishesAfterCommits(true)), .channels(.mark(5)), .channels(.heard(5)), .waiter(.leave(1)),
-            .waiter(.wake(2)), .withdraw([3, 1 << 40]),
+            .waiter(.wake(2)), .withdraw([3, 1 << 40]), .withdrawalQuery, .withdrawalsSent,
+            .sentAt(Instant(microseconds: 1 << 50)),
             .waiter(.wait(3, in: Slot(key: [1]), since: .zero, [Wait.Line(name: [1], purpose: [2])], toTry: .inquiry())),
             .repairQuery(number: 4),
             .repairReport(

@@ -308,14 +308,14 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// When the node wants a turn though nothing happens before; nil: it wants none.
     package var nextTurnAt: Instant? {
         guard phase != .over else { return nil }
-        if wantsEndOfTurn && replicatedUsers.areJustSaved || router.isAnyDue || !lateRequests.isEmpty { return now }
+        if wantsEndOfTurn && replicatedUsers.areJustSaved || router.isAnyDue { return now }
         return statusTakers.isEmpty ? coordinator.nextTurnAt : now
     }
 
     /// Closes the turn. What the host was given to send in it is complete now.
     package func endTurn() {
         guard phase != .over else { return }
-        if lateRequests.isHolding { for node in lateRequests.endTurn() { releaseLateRequests(of: node) } }
+        while let leader = lateRequests.askers.popLast() { send(.withdrawalsSent, to: leader) }
         carryOutEffects()
         guard phase != .over else { return }
         updateTargets()

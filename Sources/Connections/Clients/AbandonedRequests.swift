@@ -44,7 +44,7 @@ package final class AbandonedRequests {
         unread[connection.place] = connection
     }
 
-    private func checkUnread() {
+    package func checkUnread() {
         unread = unread.filter { $1.isUnreadWithRequests }
         for connection in Array(unread.values) { dropIfAbandoned(connection) }
         if unread.isEmpty { timer?.stop() }

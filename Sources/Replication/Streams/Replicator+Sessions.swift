@@ -178,7 +178,7 @@ extension Replicator {
         case .request, .requests, .waiter, .cache, .cuts, .feed: delegate?.onMessage(message, from: node)
         case .repair(let orders): forced.onRepair(orders)
         case .keepAlive, .health, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question,
-            .answer, .withdraw,
+            .answer, .sentAt, .withdraw, .withdrawalQuery, .withdrawalsSent,
             .repairQuery, .repairReport, .foundingPlan, .relay, .gateway,
             .clockQuestion, .clock, .disk, .addressReport, .secret, .response, .responses, .provisional, .channels, .users:
             break

@@ -402,7 +402,14 @@ extension Links: PeerLinkOwner {
 
     func link(_ link: PeerLink, received message: PeerMessage) {
         guard let node = link.peer?.node, open[node] === link else { return }
-        owner.received(message, from: node)
+        // The node may stand still within a turn too, so the turn's time will not do.
+        if case .sentAt(let time) = message {
+            link.delay.onStamp(time, arrivedAt: TurnClock.read(link.stream.loop))
+        } else if message.isTimeSensitive, link.delay.isLate(at: TurnClock.read(link.stream.loop)) {
+            owner.receivedLate(message, from: node)
+        } else {
+            owner.received(message, from: node)
+        }
     }
 
     func link(_ link: PeerLink, receivedPartOfFrame bytes: Int) {

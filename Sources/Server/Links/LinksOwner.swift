@@ -25,6 +25,8 @@ protocol LinksOwner: AnyObject {
     /// Nobody accepts connections where the node should be.
     func connectionRefused(by node: NodeID)
     func received(_ message: PeerMessage, from node: NodeID)
+    /// A time-sensitive message has been delayed (`LinkDelay`).
+    func receivedLate(_ message: PeerMessage, from node: NodeID)
     /// Part of a frame of this size has arrived.
     func receivedPart(ofFrame bytes: Int, from node: NodeID)
     /// So many bytes of large messages are on their way out on one link.

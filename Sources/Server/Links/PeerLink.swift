@@ -53,6 +53,7 @@ final class PeerLink {
     let begunAt: Instant
     private(set) var lastHeard: Instant
     private(set) var lastSent: Instant
+    var delay: LinkDelay = LinkDelay()
 
     private unowned let owner: any PeerLinkOwner
     private var input: [UInt8] = []
@@ -125,7 +126,11 @@ final class PeerLink {
 
     var isOverfull: Bool { unsentBytes > Limits.peerOutputBytesMax + min(burstBytes, Limits.peerBurstBytesMax) }
 
-    func send(_ message: PeerMessage) { if phase == .open { output.append(message) } }
+    func send(_ message: PeerMessage) {
+        guard phase == .open else { return }
+        if output.count == 0, let time = delay.stamp(at: owner.now) { output.append(.sentAt(time)) }
+        output.append(message)
+    }
 
     /// Hands all that was sent in this turn to the system.
     func flush() {

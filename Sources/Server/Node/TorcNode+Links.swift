@@ -1,6 +1,4 @@
 import TorcBase
-import TorcCluster
-import TorcConnections
 import TorcModel
 import TorcUV
 import TorcWire
@@ -53,8 +51,6 @@ extension TorcNode: LinksOwner {
 
     func received(_ message: PeerMessage, from node: NodeID) {
         _ = now
-        // The node may also stand still within a turn.
-        if message.isRequest, TurnClock.read(loop).since(now) >= AbandonedRequests.waitMin { ringNode.onGap() }
         switch message {
         case .secret(let body):
             ringNode.noteActivity()
@@ -65,6 +61,11 @@ extension TorcNode: LinksOwner {
             insights.recorder.onSample(question)
         default: ringNode.onMessage(message, from: node)
         }
+    }
+
+    func receivedLate(_ message: PeerMessage, from node: NodeID) {
+        _ = now
+        ringNode.onLateMessage(message, from: node)
     }
 
     func receivedPart(ofFrame bytes: Int, from node: NodeID) {

@@ -207,10 +207,7 @@ final class TorcNode {
     var now: Instant {
         if clock.begin(loop) {
             let node = ringNode
-            if clock.time.since(node.now) >= AbandonedRequests.waitMin {
-                clients.abandoned.onGap()
-                node.onGap()
-            }
+            if clock.time.since(node.now) >= AbandonedRequests.waitMin { clients.abandoned.onGap() }
             node.onTime(clock.time, Timestamp(milliseconds: loop.walltime))
             clients.time = node.replicator.wallTime
         }
@@ -269,6 +266,7 @@ final class TorcNode {
         _ = now
         clients.serveArrivals()
         if clients.areAnyTouched { node.noteActivity() }
+        if node.owesWithdrawals { clients.abandoned.checkUnread() }
         node.endTurn()
         if TurnClock.read(loop).since(clock.time) >= node.pauseMin { endPausedTurn() }
         guard node.phase != .over else { return }

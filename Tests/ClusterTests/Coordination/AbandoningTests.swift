@@ -37,10 +37,12 @@ final class AbandoningTests: XCTestCase {
         return String(decoding: entry.value, as: UTF8.self)
     }
 
-    /// The leader stands still while a member forwards a SET and withdraws it, and the third node forwards a newer one. The leader
-    /// reads the newer one first.
+    private enum Sequel { case linkRecovers, linkStaysSlow, coordinatorDies }
+
+    /// A member forwards a SET and withdraws it, and the third node forwards a newer one. The leader gets the newer one, then the older one,
+    /// and the withdrawal only some turns later.
     /// - Returns: the values of that key, and of one that another client of the member has set.
-    private func valuesAfterPause(isBatched: Bool, _ defect: Defect?) throws -> [String] {
+    private func valuesAfterDelay(isBatched: Bool, _ sequel: Sequel, _ defect: Defect? = nil) throws -> [String] {
         let nodes = TestNodes()
         let ring = nodes.makeRing(3) { settings in
             #if DEFECTS
@@ -71,27 +73,43 @@ final class AbandoningTests: XCTestCase {
             set(keys[0], to: "old", token: tokens[0], at: node)
             set(keys[1], to: "patient", token: tokens[1], at: node)
         }
+        let requests = exchange(&others[0].messages, with: [])
         nodes.turn(others[0]) { $0.coordinator.abandonRequests(before: [tokens[0] + 1]) }
         nodes.turn(others[1]) { set(keys[0], to: "new", token: tokens[2], at: $0) }
-        nodes.turn(leader) { $0.onGap() }
-        nodes.turn(leader) { node in
-            for host in others.reversed() {
-                for (message, to) in host.messages where to == leader.id { node.onMessage(message, from: host.id) }
-                host.messages.removeAll { $0.1 == leader.id }
+        func deliver(_ messages: [(PeerMessage, to: NodeID)], from host: TestHost, to target: TestHost, isLate: Bool) {
+            for (message, to) in messages where to == target.id {
+                nodes.turn(target) { isLate ? $0.onLateMessage(message, from: host.id) : $0.onMessage(message, from: host.id) }
             }
         }
-        XCTAssertTrue(nodes.run(until: { others[0].answers[tokens[1]] != nil && others[1].answers[tokens[2]] != nil }))
+        deliver(exchange(&others[1].messages, with: []), from: others[1], to: leader, isLate: false)
+        deliver(requests, from: others[0], to: leader, isLate: true)
+        for _ in 0..<3 { nodes.turn(leader) { _ in } }
+        if sequel == .coordinatorDies { nodes.kill(others[0]) }
+        if sequel == .linkStaysSlow {
+            nodes.intercept = { message in
+                guard message == .withdrawalsSent else { return false }
+                deliver([(message, leader.id)], from: others[0], to: leader, isLate: true)
+                return true
+            }
+        }
+        XCTAssertTrue(
+            nodes.run(until: {
+                others[1].answers[tokens[2]] != nil && (sequel == .coordinatorDies || others[0].answers[tokens[1]] != nil)
+            }))
         return keys.map { key in
-            guard case .found(let entry) = nodes.ask(others[0], .get, key) else { return "" }
+            guard case .found(let entry) = nodes.ask(others[1], .get, key) else { return "" }
             return String(decoding: entry.value, as: UTF8.self)
         }
     }
 
-    func test_abandonedWrite_isWithdrawnFromALeaderThatStoodStill() throws {
+    func test_abandonedWrite_thatArrivesLate_isWithdrawn() throws {
         for isBatched in [false, true] {
-            XCTAssertEqual(try valuesAfterPause(isBatched: isBatched, nil), ["new", "patient"])
+            XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .linkRecovers), ["new", "patient"])
+            XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .linkStaysSlow), ["new", "patient"])
+            XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .coordinatorDies), ["new", ""])
             #if DEFECTS
-                XCTAssertEqual(try valuesAfterPause(isBatched: isBatched, .runWithdrawnWrites), ["old", "patient"])
+                XCTAssertEqual(
+                    try valuesAfterDelay(isBatched: isBatched, .linkRecovers, .runWithdrawnWrites), ["old", "patient"])
             #endif
         }
     }

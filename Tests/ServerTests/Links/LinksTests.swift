@@ -146,7 +146,7 @@ final class LinksTests: XCTestCase {
             var frame = ByteReader(try stream.readBytes(max: Limits.frameBytesMax))
             while !frame.isAtEnd { messages.append(try frame.read()) }
         }
-        XCTAssertTrue(messages == Array(turns.joined()))
+        XCTAssertTrue(messages == [.sentAt(owner.now)] + turns.joined())
     }
 
     func test_largeFrame_thatEndsInNonsense_closesTheLink_afterItsSoundMessages() throws {

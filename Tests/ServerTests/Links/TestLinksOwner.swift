@@ -44,6 +44,7 @@ final class TestLinksOwner: LinksOwner {
     func linkClosed(with node: NodeID) { closed.append(node) }
     func connectionRefused(by node: NodeID) {}
     func received(_ message: PeerMessage, from node: NodeID) { received.append(message) }
+    func receivedLate(_ message: PeerMessage, from node: NodeID) { received.append(message) }
     func receivedPart(ofFrame bytes: Int, from node: NodeID) { partialFrames.append(bytes) }
     func isSending(bytes: Int) { sending = max(sending, bytes) }
     func refused(by whom: String, because reason: String, isFinal: Bool, introducedAs incarnation: UInt64) {}

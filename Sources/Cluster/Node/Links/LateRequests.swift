@@ -1,75 +1,103 @@
 import TorcModel
 import TorcWire
 
-/// The forwarded requests that may have waited while this node stood still (docs/design/consistency.md#abandoned-requests). They are
-/// held until every link has been read once more, since a coordinator's withdrawal follows its requests on the link.
+/// The forwarded requests that have arrived so late that their clients may have given up (docs/design/consistency.md#abandoned-requests).
+/// They are held until their coordinator says that it has sent all its withdrawals.
 ///
 /// Invariants:
-/// - A request does not run if its withdrawal had arrived when the node went on.
-/// - A link's messages keep their order, and none is held beyond the end of the next turn.
+/// - A late request does not run if its client had given up when the coordinator was asked, or if the coordinator never answers.
+/// - A link's other messages keep their order.
 struct LateRequests {
-    /// What has come on one link, from its first request on.
-    struct Backlog {
+    enum Action {
+        case handle
+        case wait
+        case askCoordinator
+        case release
+    }
+
+    /// What has come on one link, from its first late request on.
+    private struct Backlog {
         let node: NodeID
-        private(set) var messages: [PeerMessage] = []
-
-        fileprivate mutating func append(_ message: PeerMessage) { messages.append(message) }
-
-        /// Removes the requests that are withdrawn.
-        /// - Returns: their numbers.
-        mutating func removeWithdrawn() -> [UInt64] {
-            var withdrawn: Set<UInt64> = []
-            for case .withdraw(let numbers) in messages { withdrawn.formUnion(numbers) }
-            guard !withdrawn.isEmpty else { return [] }
-            var removed: [UInt64] = []
-            func keeps(_ number: UInt64) -> Bool {
-                if withdrawn.contains(number) { removed.append(number) }
-                return !withdrawn.contains(number)
-            }
-            messages = messages.compactMap { message in
-                switch message {
-                case .request(let request): keeps(request.number) ? message : nil
-                case .requests(let run): .requests(run.filter(byNumber: keeps))
-                default: message
-                }
-            }
-            return removed
-        }
+        var messages: [PeerMessage]
+        var queries: Int = 1
     }
 
+    /// An answer that is late itself proves little. But on a link that stays slow, requests must still run.
+    private static let queriesMax: Int = 3
+
+    /// True while a message is handled that has been delayed.
+    var isInputLate: Bool = false
+    /// The leaders that get `withdrawalsSent` at the end of the turn, when this node has seen which clients have left.
+    var askers: [NodeID] = []
     private var backlogs: [Backlog] = []
-    private var turnsLeft: Int = 0
 
-    var isHolding: Bool { turnsLeft > 0 }
-    var isEmpty: Bool { backlogs.isEmpty }
+    /// False if `onMessage` would say `handle` to every message.
+    var isActive: Bool { isInputLate || !backlogs.isEmpty }
 
-    mutating func onGap() { if isEmpty { turnsLeft = 2 } }
-
-    /// - Returns: false if the message is to be handled now.
-    mutating func hold(_ message: PeerMessage, from node: NodeID) -> Bool {
-        if let index = backlogs.firstIndex(where: { $0.node == node }) {
-            backlogs[index].append(message)
-        } else if message.isRequest {
+    mutating func onMessage(_ message: PeerMessage, from node: NodeID) -> Action {
+        guard let index = backlogs.firstIndex(where: { $0.node == node }) else {
+            guard isInputLate, message.isRequest else { return .handle }
             backlogs.append(Backlog(node: node, messages: [message]))
-        } else {
-            return false
+            return .askCoordinator
         }
-        return true
+        switch message {
+        // Two nodes may be holding each other's messages.
+        case .withdrawalQuery: return .handle
+        case .withdrawalsSent:
+            guard isInputLate, backlogs[index].queries < Self.queriesMax else { return .release }
+            backlogs[index].queries += 1
+            return .askCoordinator
+        default:
+            backlogs[index].messages.append(message)
+            return .wait
+        }
     }
 
-    mutating func take(_ node: NodeID) -> Backlog? { backlogs.firstIndex { $0.node == node }.map { backlogs.remove(at: $0) } }
+    /// - Returns: the messages to handle, and the numbers of the requests that have been left out of them.
+    mutating func release(_ node: NodeID) -> (messages: [PeerMessage], withdrawn: [UInt64]) {
+        let messages: [PeerMessage] = removeBacklog(of: node)
+        var numbers: Set<UInt64> = []
+        for case .withdraw(let some) in messages { numbers.formUnion(some) }
+        guard !numbers.isEmpty else { return (messages, []) }
+        var withdrawn: [UInt64] = []
+        func keeps(_ number: UInt64) -> Bool {
+            if numbers.contains(number) { withdrawn.append(number) }
+            return !numbers.contains(number)
+        }
+        let kept: [PeerMessage] = messages.compactMap { message in
+            switch message {
+            case .request(let request): keeps(request.number) ? message : nil
+            case .requests(let run): .requests(run.filter(byNumber: keeps))
+            default: message
+            }
+        }
+        return (kept, withdrawn)
+    }
 
-    /// - Returns: the nodes whose backlogs are due.
-    mutating func endTurn() -> [NodeID] {
-        turnsLeft -= 1
-        return isHolding ? [] : backlogs.map(\.node)
+    /// The requests are lost with the link. Their coordinator sends again those whose clients still wait.
+    /// - Returns: the other messages, which may be the node's last.
+    mutating func onLinkClosed(with node: NodeID) -> [PeerMessage] {
+        askers.removeAll { $0 == node }
+        return removeBacklog(of: node).filter { !$0.isRequest }
+    }
+
+    private mutating func removeBacklog(of node: NodeID) -> [PeerMessage] {
+        backlogs.firstIndex { $0.node == node }.map { backlogs.remove(at: $0).messages } ?? []
     }
 }
 
 extension PeerMessage {
-    package var isRequest: Bool {
+    fileprivate var isRequest: Bool {
         switch self {
         case .request, .requests: true
+        default: false
+        }
+    }
+
+    /// Whether the node must be told if it has been delayed.
+    package var isTimeSensitive: Bool {
+        switch self {
+        case .request, .requests, .withdrawalsSent, .relay: true
         default: false
         }
     }

@@ -58,7 +58,7 @@ extension RingNode {
     package func onLinkClosed(with node: NodeID) { relays.onDirectLinkClosed(with: node) }
 
     func closeLink(with node: NodeID) {
-        releaseLateRequests(of: node)
+        handle(lateRequests.onLinkClosed(with: node), from: node)
         let silentProcess: UInt64? = silence(of: node) ?? .zero >= ReachWatch.quietMax ? process(of: node) : nil
         guard !links.isGateway(node) else { return closeLink(toGateway: node, silentProcess: silentProcess) }
         links.close(to: node)

@@ -14,6 +14,16 @@ extension RingNode {
         if settings.watchesReach { relays.onMessage(relayed, from: node) }
     }
 
+    /// The same for a message that was under way much longer than is usual on that link.
+    package func onLateMessage(_ message: PeerMessage, from node: NodeID) {
+        lateRequests.isInputLate = !has(.runWithdrawnWrites)
+        onMessage(message, from: node)
+        lateRequests.isInputLate = false
+    }
+
+    /// True if the end of this turn tells a leader that all withdrawals have been sent. The driver must find abandoned requests first.
+    package var owesWithdrawals: Bool { !lateRequests.askers.isEmpty }
+
     /// Part of a message has arrived from `node`.
     /// - Parameter bytes: the size of the whole, as far as it is known.
     package func onPartOfMessage(of bytes: Int, from node: NodeID) {
@@ -30,18 +40,26 @@ extension RingNode {
             noteContact(node)
         }
         if heldLinks.holds(node), message.isAboutSlotsOrRing { return heldLinks.hold(message, from: node) }
-        if lateRequests.isHolding, lateRequests.hold(message, from: node) { return replicator.onSignOfLife(from: node, now: now) }
-        handle(message, from: node)
+        if lateRequests.isActive { receiveBesideLateRequests(message, from: node) } else { handle(message, from: node) }
     }
 
-    /// No input has been read for so long that clients may have given up on requests that wait on the links.
-    package func onGap() { if !has(.runWithdrawnWrites) { lateRequests.onGap() } }
+    @inline(never)
+    private func receiveBesideLateRequests(_ message: PeerMessage, from node: NodeID) {
+        replicator.onSignOfLife(from: node, now: now)
+        switch lateRequests.onMessage(message, from: node) {
+        case .handle: handle(message, from: node)
+        case .wait: break
+        case .askCoordinator: send(.withdrawalQuery, to: node)
+        case .release:
+            let (messages, withdrawn): ([PeerMessage], [UInt64]) = lateRequests.release(node)
+            // A coordinator that still waits for a procedure's outcome then asks for it, and learns that nothing was done.
+            for number in withdrawn { send(.response(ForwardedResponse(number: number, result: .again)), to: node) }
+            handle(messages, from: node)
+        }
+    }
 
-    func releaseLateRequests(of node: NodeID) {
-        guard var backlog = lateRequests.take(node) else { return }
-        // A coordinator that still waits for a procedure's outcome then asks for it, and learns that nothing was done.
-        for number in backlog.removeWithdrawn() { send(.response(ForwardedResponse(number: number, result: .again)), to: node) }
-        for message in backlog.messages where links.contains(node) { handle(message, from: node) }
+    func handle(_ messages: [PeerMessage], from node: NodeID) {
+        for message in messages where links.contains(node) { handle(message, from: node) }
     }
 
     private func handle(_ message: PeerMessage, from node: NodeID) {
@@ -58,7 +76,7 @@ extension RingNode {
         case .keepAlive, .health, .disk, .statusReport, .statusRequest, .question, .answer, .addressReport, .repairQuery,
             .repairReport,
             .clockQuestion, .clock, .farewell, .farewellHeard, .settings, .users, .foundingPlan, .records, .gateway, .relay,
-            .channels, .withdraw:
+            .channels, .sentAt, .withdraw, .withdrawalQuery, .withdrawalsSent:
             replicator.onSignOfLife(from: node, now: now)
             service.provisional.commitAcknowledged()
             dispatch(message, from: node)
@@ -71,7 +89,8 @@ extension RingNode {
 
     private func dispatch(_ message: PeerMessage, from node: NodeID) {
         switch message {
-        case .keepAlive, .withdraw: break
+        case .keepAlive, .sentAt, .withdraw, .withdrawalsSent: break
+        case .withdrawalQuery: lateRequests.askers.append(node)
         case .health(let probe): health.onProbe(probe, from: node)
         case .disk(let message): diskGuard.onMessage(message, from: node)
         case .statusRequest(let number): requestStatus { [unowned self] in send(.statusReport(number: number, $0), to: node) }
