@@ -6,8 +6,8 @@ package protocol AwaitedKeys: AnyObject {
     var areAnyPromised: Bool { get }
 
     /// Whether a command may use the key now. If not, it runs again once the key's blocked clients have been served.
-    /// - Parameter additionsMax: how many additions may come before those clients if this command is to pass; 0 if it never may.
-    func admits(_ key: UnsafeRawBufferPointer, in database: Database, additionsMax: Int) -> Bool
+    /// - Parameter isHarmless: is asked if the key is promised.
+    func admits(_ key: UnsafeRawBufferPointer, in database: Database, isHarmless: (KeyPromise) -> Bool) -> Bool
 
     /// Whether a flush or swap of databases may run now.
     func admitsFlush() -> Bool
@@ -16,4 +16,17 @@ package protocol AwaitedKeys: AnyObject {
     func noteAddition(to key: UnsafeRawBufferPointer, in database: Database)
     /// A command, transaction or script of a client has ended. Its additions are promised from now on.
     func endCommand()
+}
+
+/// What the clients that are blocked on a key are about to take.
+package struct KeyPromise {
+    /// Whether any of them pops from that end.
+    package let popsFront: Bool
+    package let popsBack: Bool
+    /// The commands that have come before them since the promise began, including the one that asks.
+    package let additionCount: Int
+
+    package init(popsFront: Bool, popsBack: Bool, additionCount: Int) {
+        (self.popsFront, self.popsBack, self.additionCount) = (popsFront, popsBack, additionCount)
+    }
 }

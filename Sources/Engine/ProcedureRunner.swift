@@ -25,6 +25,9 @@ package protocol ProcedureRunner: AnyObject {
     /// The keys that the procedure's commands and scripts declare.
     func declaredKeys(of procedure: Procedure, in layout: DatabaseLayout) -> [(key: [UInt8], database: Database)]
 
+    /// The end from which the blocking command of a waiter pops; nil if it reads streams.
+    func side(poppedBy procedure: Procedure) -> Side?
+
     /// The procedure's commands as a bundle; nil if one of them needs keys of several slots together.
     func bundle(of procedure: Procedure) -> CommandBundle?
 

@@ -1,3 +1,5 @@
+import TorcCommands
+import TorcEngine
 import TorcModel
 import TorcRedis
 
@@ -19,6 +21,8 @@ extension CommandRunner {
         }
         return keys
     }
+
+    package func side(poppedBy procedure: Procedure) -> Side? { procedure.commands.first.flatMap(Side.init(poppedBy:)) }
 
     package func bundle(of procedure: Procedure) -> CommandBundle? { CommandBundle(procedure) }
 }

@@ -24,10 +24,10 @@ COMMANDS = [
     (GROUP, READ_GROUP, 'XADD a 2-1 f v'),
 ]
 # What is there, who waits in which order, and what is done then. All are served in the end.
-# In Torc an addition may overtake a waiter, so each | waits until one more of them has its reply.
+# In Torc an addition behind a waiter's element may overtake the waiter, so each | waits until one more of them has its reply.
 STORIES = [
     ('', 'BLPOP a 0; BRPOP a 0; BLMOVE a b LEFT LEFT 0; BLMPOP 0 1 a LEFT COUNT 2; BLPOP a 0; BLPOP c a 0', 'RPUSH a 1 2 3 4 5 6 7 8'),
-    ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1 | LPUSH a 2 | LPUSH a 3 | LPUSH a 4'),
+    ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1; LPUSH a 2; LPUSH a 3; LPUSH a 4'),
     ('', 'BZPOPMIN a 0; BZPOPMAX a 0; BZPOPMIN a 0', 'ZADD a 1 w 2 x 3 y 4 z'),
     ('', 'BLPOP a a 0', 'RPUSH a 1 2'),
     ('', 'BLPOP c 0; BLMOVE b c LEFT LEFT 0; BLMOVE a b LEFT LEFT 0', 'RPUSH a 1'),
@@ -52,6 +52,16 @@ STORIES = [
         'LLEN a', 'LPOP a', 'DEL b a', 'FLUSHDB', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
         '''EVAL "return redis.call('RPOP', KEYS[1])" 1 a''')),
     ('', 'BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0', '; '.join(f'LPUSH a {job}; LTRIM a 0 0' for job in range(6))),
+    # Nor does an addition that would change which element a waiter gets.
+    *(('', waiting, then + padding) for padding in ('', '; EXISTS b' * 10) for waiting, then in (
+        *((pop, 'LPUSH a 1; LPUSH a 2; LPUSHX a 3') for pop in ('BLPOP a 0', 'BLMOVE a b LEFT RIGHT 0', 'BLMPOP 0 2 c a LEFT')),
+        *((pop, 'RPUSH a 1; RPUSH a 2; RPUSHX a 3') for pop in ('BRPOP a 0', 'BRPOPLPUSH a b 0', 'BLMPOP 0 1 a RIGHT')),
+        ('BLPOP a 0; BRPOP a 0', 'RPUSH a 1; RPUSH a 2; RPUSH a 3'),
+        ('BLPOP a 0', '''LPUSH a 1; EVAL "return redis.call('LPUSH', KEYS[1], 2)" 1 a'''),
+        *((pop, 'ZADD a 2 x; ZADD a 3 y 1 z') for pop in ('BZPOPMIN a 0', 'BZMPOP 0 1 a MIN', 'BZPOPMAX a 0')),
+        ('BZPOPMIN a 0', 'ZADD a 1 y; ZADD a 1 x'), ('BZPOPMIN a 0', 'ZADD a 1 x; ZADD a 5 x'),
+        ('BZPOPMAX a 0', 'ZADD a 1 x; ZADD a INCR 1 x'))),
+    ('', 'BZPOPMIN a 0; BZPOPMIN a 0', 'ZADD a 1 x; ZADD a 2 y; ZADD a 3 z; ZADD a 0 w'),
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; EXEC; MULTI; DEL a; EXEC'),
     ('', 'BLPOP b 0', 'RPUSH a 1; LMOVE a b LEFT LEFT; DEL b'),
     ('', 'BZPOPMIN a 0', 'ZADD a 1 x; ZREMRANGEBYRANK a 0 -1'),

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 /// The commands that reach beyond the ends.

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 enum ListCommands {

@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcRedis
 
 extension SortedSetCommands {
@@ -41,6 +42,21 @@ extension SortedSetCommands {
             guard !score.isNaN else { throw RedisFault("ERR resulting score is not a number (NaN)") }
             return onlyGreater && score <= old || onlyLess && score >= old ? nil : score
         }
+    }
+
+    /// Whether a ZADD changes no score, and puts its new members at the end from which no blocked client pops.
+    static func addsBehind(_ promise: KeyPromise, _ context: Context) throws(RedisFault) -> Bool {
+        let options: AddOptions = try AddOptions(context, increments: false)
+        guard let set = try SortedSet(at: context.peek(context[1]), in: context) else { return true }
+        let count: Int = try set.count
+        for index in stride(from: options.first, to: context.count, by: 2) {
+            try context.spend()
+            let (member, old): (Bytes, Double?) = (context[index + 1], try set.score(of: context[index + 1]))
+            guard let score = try options.score(context.double(index), over: old), score != old else { continue }
+            let rank: Int = try set.byScore.rank(of: set.key(score, member))
+            guard old == nil, !promise.popsFront || rank == count, !promise.popsBack || rank == 0 else { return false }
+        }
+        return true
     }
 
     static func add(_ context: Context, increments: Bool) throws(RedisFault) {

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcEngine
 import TorcRedis
 
 extension Context {

@@ -65,7 +65,8 @@ package final class BlockedClients: ServingPart {
             let id: Waiter.ID = Waiter.ID(node: node, number: number)
             arrivals += 1
             writeSets.watchHeads(in: slot)
-            add(Waiter(id, in: slot, rank: (since, waiters[id]?.rank.arrival ?? arrivals), queues, procedure))
+            let side: Side? = executor.runner?.side(poppedBy: procedure)
+            add(Waiter(id, in: slot, rank: (since, waiters[id]?.rank.arrival ?? arrivals), queues, procedure, side: side))
         case .leave(let number): remove(.init(node: node, number: number))
         case .wake(let number): responder.coordinator?.onWake(number)
         }
@@ -92,6 +93,7 @@ package final class BlockedClients: ServingPart {
             let last: Int? = queues.all[index].waiters.lastIndex { $0.rank < waiter.rank }
             let position: Int = last.map { $0 + 1 } ?? 0
             queues.all[index].waiters.insert(waiter, at: position)
+            queues.count(waiter, 1)
             if position == 0, !has(.wakeByWritesOnly) { markDue(queues) }
         }
     }
@@ -105,6 +107,7 @@ package final class BlockedClients: ServingPart {
                 let position = queues.all[index].waiters.firstIndex(where: { $0 === waiter })
             else { continue }
             queues.all[index].waiters.remove(at: position)
+            queues.count(waiter, -1)
             if queues.all[index].waiters.isEmpty { queues.all.remove(at: index) } else if position == 0 { markDue(queues) }
             if queues.all.isEmpty { names[waiter.slot]?[queue.name] = nil }
             if waiter.isWoken { queues.awakeCount -= 1 }

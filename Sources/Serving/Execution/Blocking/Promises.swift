@@ -4,8 +4,8 @@ import TorcWire
 
 /// Keeps what a write has added for the clients that are blocked on its key, until their commands have come back to the leader.
 ///
-/// Invariant: while a key is promised, only those commands and further additions use it. Other requests wait in `Admission`. A waiter
-/// that does not come back loses the promise with its wake-up.
+/// Invariant: while a key is promised, only those commands and additions behind its elements use it. Other requests wait in `Admission`.
+/// A waiter that does not come back loses the promise with its wake-up.
 final class Promises: AwaitedKeys {
     private unowned let clients: BlockedClients
     /// The keys to which the running command has added.
@@ -27,10 +27,10 @@ final class Promises: AwaitedKeys {
 
     var areAnyPromised: Bool { clients.areAnyPromised && !clients.has(.overtakeWaiters) }
 
-    func admits(_ key: UnsafeRawBufferPointer, in database: Database, additionsMax: Int) -> Bool {
+    func admits(_ key: UnsafeRawBufferPointer, in database: Database, isHarmless: (KeyPromise) -> Bool) -> Bool {
         guard let queues = clients.queues(of: key, in: database), queues.isPromised else { return true }
         queues.additionCount += 1
-        guard queues.additionCount >= additionsMax else { return true }
+        if isHarmless(queues.promise) { return true }
         obstacle = queues
         return false
     }

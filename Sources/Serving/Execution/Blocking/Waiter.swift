@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcModel
 
 /// A blocked command that its coordinator has registered at this node.
@@ -13,11 +14,13 @@ final class Waiter {
     let rank: (since: Version, arrival: UInt64)
     let queues: [Wait.Line]
     let procedure: Procedure
+    /// The end from which it pops; nil if it reads streams.
+    let side: Side?
     var isWoken: Bool = false
 
-    init(_ id: ID, in slot: Slot, rank: (Version, UInt64), _ queues: [Wait.Line], _ procedure: Procedure) {
+    init(_ id: ID, in slot: Slot, rank: (Version, UInt64), _ queues: [Wait.Line], _ procedure: Procedure, side: Side?) {
         var seen: Set<Wait.Line> = []
-        (self.id, self.slot, self.rank, self.procedure) = (id, slot, rank, procedure)
+        (self.id, self.slot, self.rank, self.procedure, self.side) = (id, slot, rank, procedure, side)
         self.queues = queues.filter { seen.insert($0).inserted }
     }
 }
