@@ -85,8 +85,10 @@ package final class CommandRunner: ProcedureRunner {
     /// Runs it up to the first key that it computes.
     package func probe(_ procedure: Procedure, at now: Timestamp, seed: UInt64) -> Probe {
         probing.draft.begin(.zero, in: Slot(key: []), at: now)
+        defer { probing.draft.end() }
         do {
             let reply = try probing.run(procedure, seed: seed)
+            probing.draft.isVoid = probing.neededSlot != nil
             return probing.neededSlot.map { .needs($0) } ?? .answered(.answer(.reply(reply)))
         } catch {
             return probing.share.isUsedUp ? .overran : .answered(.refused(error))

@@ -24,6 +24,12 @@ final class Lua {
 
     var memoryBytes: Int { state.map { torc_lua_memory($0) } ?? 0 }
 
+    /// The state of a library's variables before the latest call; nil if there is nothing to restore.
+    var savepoint: UInt64? { state.map { torc_lua_savepoint($0) }.flatMap { $0 == 0 ? nil : $0 } }
+    var savesVariables: Bool { state.map { torc_lua_saves_variables($0) } ?? true }
+
+    func restore(_ savepoint: UInt64) { if let state { torc_lua_restore(state, savepoint) } }
+
     private func opened() throws(RedisFault) -> OpaquePointer {
         if state == nil { state = torc_lua_new(Self.compileMillisecondsMax, bytesMax, Limits.replyBytesMax) }
         guard let state else { throw Self.noMemory }
@@ -63,11 +69,13 @@ final class Lua {
         return library
     }
 
-    /// - Parameter words: of its command.
+    /// - Parameters:
+    ///   - words: of its command.
+    ///   - followsOwnCall: whether the previous call belongs to the same write set.
     /// - Returns: how it ended, and its reply, which is valid until the next use.
     func run(
-        _ script: Script, isFunction: Bool, _ words: Words, keyCount: Int, _ version: RESPVersion, seed: UInt64,
-        for host: ProcedureRun
+        _ script: Script, isFunction: Bool, followsOwnCall: Bool, _ words: Words, keyCount: Int, _ version: RESPVersion,
+        seed: UInt64, for host: ProcedureRun
     )
         throws(RedisFault) -> (hasReturned: Bool, hasExceeded: Bool, reply: UnsafeRawBufferPointer)
     {
@@ -79,8 +87,9 @@ final class Lua {
                 script.sha.withUnsafeBufferPointer { sha in
                     var run = torc_lua_script(
                         text: torc_lua_bytes(text), sha: sha.baseAddress,
-                        function: isFunction ? name : torc_lua_bytes(), words: words.baseAddress, key_count: keyCount,
-                        word_count: words.count, resp: Int32(version.rawValue), seed: seed,
+                        function: isFunction ? name : torc_lua_bytes(), follows_own_call: followsOwnCall,
+                        words: words.baseAddress, key_count: keyCount, word_count: words.count,
+                        resp: Int32(version.rawValue), seed: seed,
                         host: Unmanaged.passUnretained(host).toOpaque(),
                         call: {
                             Lua.call(Lua.at($0), UnsafeBufferPointer(start: $1, count: $2), $3 == 3 ? .three : .two)

@@ -19,7 +19,7 @@ extension ProcedureRun {
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
         let library: LibraryInterpreters.Interpreter? = kind.isFunction ? try takeInterpreter(of: text) : nil
         defer { library?.handBack() }
-        script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false)
+        script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false, library?.lua)
         reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
         // A SELECT in a script ends with it.
         let database: Database = context.database
@@ -27,11 +27,14 @@ extension ProcedureRun {
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
         let end = try (library?.lua ?? runner.lua).run(
-            text, isFunction: kind.isFunction, words, keyCount: keyCount, version, seed: UInt64(context.draw(below: .max)),
-            for: self)
+            text, isFunction: kind.isFunction, followsOwnCall: library?.beginCall(in: draft) ?? false, words, keyCount: keyCount,
+            version, seed: UInt64(context.draw(below: .max)), for: self)
         if end.hasExceeded { leaveLoop() }
         // As in Redis, a script that raises an error keeps its writes. It loses them if Redis would have let it go on.
-        if !end.hasReturned, end.hasExceeded || share.isUsedUp || neededSlot != nil || script?.hasMetLimit == true {
+        let isUndone: Bool =
+            !end.hasReturned && (end.hasExceeded || share.isUsedUp || neededSlot != nil || script?.hasMetLimit == true)
+        library?.endCall(in: draft, isUndone: isUndone || share.isUsedUp || draft.isVoid)
+        if isUndone {
             reply.truncate(to: published)
             view?.undo(to: start)
         }
@@ -80,6 +83,8 @@ extension ProcedureRun {
                 context.reply.null()
             }
         }
+        // Variables that cannot be restored must never get a value that has not been fetched.
+        if draft.isGuess || draft.isVoid, script.library?.savesVariables == false { context.yield() }
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
         return neededSlot == nil && !share.isUsedUp ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
     }

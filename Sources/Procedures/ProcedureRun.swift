@@ -35,8 +35,9 @@ final class ProcedureRun {
     /// Its reply is that of the latest command.
     let context: Context
     var reply = ProcedureReply()
-    /// Of the script that runs: where it began, whether it may write, and whether a limit has refused one of its commands.
-    var script: (start: Draft.Mark, mayWrite: Bool, hasMetLimit: Bool)?
+    /// Of the script that runs: where it began, whether it may write, whether a limit has refused one of its commands, and the
+    /// interpreter that has a function's variables.
+    var script: (start: Draft.Mark, mayWrite: Bool, hasMetLimit: Bool, library: Lua?)?
     /// True once the running script may add data to a database that is over its `maxmemory`.
     var scriptIgnoresMaxmemory: Bool = false
     /// Of who sent the procedure; nil: he may do everything.
@@ -54,7 +55,7 @@ final class ProcedureRun {
     private var looksBeforeGuess: Int?
     /// True if the share is used up only because a command has named a key of another slot.
     private(set) var hasLeftSlot: Bool = false
-    /// True if the share is used up only because a long command holds a database that the procedure needs.
+    /// True if the share is used up only because the procedure needs a database that a long command holds, or a key that is not there yet.
     private(set) var hasYielded: Bool = false
     /// True if the share is used up only because blocked clients have to be served first.
     private(set) var awaitsWaiters: Bool = false
@@ -101,7 +102,12 @@ final class ProcedureRun {
             if rights != nil { (rights, denials) = (nil, []) }
             beginReply(.two)
         }
-        if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
+        do {
+            if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
+        } catch {
+            draft.isVoid = true
+            throw error
+        }
         if !procedure.isWrite, view != nil {
             view?.noteLookups(Int(context.lookups.all), misses: Int(context.lookups.misses), in: database)
             reply.append(ReadSummary(version: draft.latestVersion, lookups: context.lookups.all, misses: context.lookups.misses))

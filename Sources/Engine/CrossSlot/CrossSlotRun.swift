@@ -117,6 +117,13 @@ package final class CrossSlotRun {
         fetched.complete(exchange(&asked, with: []))
         view.begin(in: firstSlots[0], at: now)
         defer { view.draft.end() }
+        let progress: Progress = run(with: runner)
+        if case .ready = progress { return progress }
+        view.draft.isVoid = true
+        return progress
+    }
+
+    private func run(with runner: any ProcedureRunner) -> Progress {
         guard !fetched.tickets.isEmpty else { return needDeclaredKeys(by: runner) }
         guard fetchedBytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var answers: [WriteAnswer] = []

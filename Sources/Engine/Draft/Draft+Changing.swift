@@ -97,14 +97,14 @@ extension Draft {
     package struct Mark {
         fileprivate let saved: UnsafeMutablePointer<Journal.Item>?
         fileprivate let place: Arena.Place
-        fileprivate let flushes, number, events, ids, changedBytes: Int
+        fileprivate let flushes, number, events, ids, changedBytes, sideEffects: Int
     }
 
     package func mark() -> Mark {
         journal.marks += 1
         return Mark(
             saved: journal.latest, place: journal.memory.place, flushes: flushes.count, number: journal.marks,
-            events: events?.count ?? 0, ids: ids.count, changedBytes: changedBytes)
+            events: events?.count ?? 0, ids: ids.count, changedBytes: changedBytes, sideEffects: sideEffects.count)
     }
 
     /// Nothing of what was changed since has happened. Entries are to be asked for anew.
@@ -114,7 +114,16 @@ extension Draft {
         events?.removeSubrange(mark.events...)
         ids.removeSubrange(mark.ids...)
         changedBytes = mark.changedBytes
+        undoSideEffects(from: mark.sideEffects)
     }
+
+    package var hasSideEffects: Bool { !sideEffects.isEmpty }
+
+    /// Notes a change outside the shard that must be undone with the changes that it has now.
+    package func noteSideEffect(undo: @escaping () -> Void) { sideEffects.append(undo) }
+
+    @inline(never)
+    func undoSideEffects(from count: Int) { while sideEffects.count > count { sideEffects.removeLast()() } }
 
     /// The latest mark will not be gone back to, but the one before it may: a script changes one page thousands of times.
     package func forget(_ mark: Mark, within outer: Mark) { journal.forget(to: mark.saved, at: mark.place, within: outer.number) }

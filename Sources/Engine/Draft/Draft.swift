@@ -69,6 +69,10 @@ package final class Draft {
     package var scope: Scope = .slot
     /// True once an entry has read as missing only because it has not been fetched (`CrossSlotView`).
     package var isGuess: Bool = false
+    /// True once it is known that nothing of it will be logged or answered. `end` then undoes its side effects.
+    package var isVoid: Bool = false
+    /// Each undoes a change outside the shard, such as that of a library's variables. The latest is last.
+    var sideEffects: [() -> Void] = []
     var isQuiet: Bool = false
     package internal(set) var mayHaveQuietChanges: Bool = false
     /// True once it has removed a record that it had written.
@@ -84,7 +88,7 @@ package final class Draft {
         events = notesEvents ? [] : nil
         (idVersion, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
         (patchBytesMin, hasBases, plainStringBytesMax, hasRemovedOwn) = (.max, false, .max, false)
-        removedExpiry = nil
+        (removedExpiry, isVoid) = (nil, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
@@ -119,6 +123,7 @@ package final class Draft {
     /// Gives back what a large write took.
     package func end() {
         guard !places.isEmpty else { return }
+        if !sideEffects.isEmpty { if isVoid { undoSideEffects(from: 0) } else { sideEffects.removeAll(keepingCapacity: true) } }
         memory.removeAll()
         journal.removeAll()
         if !shared.isEmpty { shared.removeAll(keepingCapacity: shared.count < 1_024) }

@@ -13,11 +13,29 @@ package final class LibraryInterpreters {
         let lua: Lua = Lua()
         fileprivate let isInUse: Atomic<Bool> = Atomic(false)
         fileprivate var lastUse: UInt64 = 0
+        /// The write set of the latest call.
+        private var latestDraft: ObjectIdentifier?
 
         /// Zero while it is in use.
         fileprivate var memoryBytes: Int { isInUse.load(ordering: .acquiring) ? 0 : lua.memoryBytes }
 
         func handBack() { isInUse.store(false, ordering: .releasing) }
+
+        /// - Returns: true if the previous call may belong to the same write, so that its savepoint must be kept.
+        func beginCall(in draft: Draft) -> Bool {
+            exchange(&latestDraft, with: ObjectIdentifier(draft)) == ObjectIdentifier(draft) && draft.hasSideEffects
+        }
+
+        /// Makes the variables share the fate of the call's writes.
+        func endCall(in draft: Draft, isUndone: Bool) {
+            guard let savepoint = lua.savepoint else { return }
+            guard !isUndone else { return lua.restore(savepoint) }
+            draft.noteSideEffect { [self] in
+                guard !isInUse.exchange(true, ordering: .acquiring) else { return }
+                lua.restore(savepoint)
+                handBack()
+            }
+        }
     }
 
     /// Nodes are not told of a deleted library. So beyond these limits, a new interpreter replaces those that were used least recently.

@@ -46,7 +46,13 @@ struct torc_lua {
     clua_buffer reply;
     clua_buffer scratch; // of one function at a time, which calls no script meanwhile
 
+    // The undo log of variables.c. Positions in it are never used again once it has been cleared, and 0 is none.
+    uint64_t log_start;
+    int log_length;
+    bool has_unsaved_variables; // they once were too many, or had a coroutine
+
     // Of one run.
+    uint64_t savepoint;
     const torc_lua_script *script;
     torc_lua_found found; // set while a library is listed
     const char *function_name; // of the function that runs, as it was registered
@@ -115,6 +121,10 @@ void clua_open_loading(lua_State *L, int globals);
 bool clua_push_library(lua_State *L, int cache, int globals);
 bool clua_push_function(lua_State *L);
 void clua_list_functions(lua_State *L);
+
+// variables.c
+void clua_open_variables(lua_State *L);
+void clua_save_variables(lua_State *L);
 
 // shebang.c
 int clua_read_shebang(lua_State *L, torc_lua_bytes *text);

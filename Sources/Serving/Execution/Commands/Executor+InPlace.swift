@@ -24,7 +24,10 @@ extension Executor {
         let view: ProcedureView = writeSets.begin(version, in: slot, of: replica)
         writeSets.allowPatches()
         defer { view.draft.end() }
-        guard let (answer, isBrief) = compute(command, as: id, on: view, replica), finishIfSound(replica) else { return nil }
+        guard let (answer, isBrief) = compute(command, as: id, on: view, replica), finishIfSound(replica) else {
+            view.draft.isVoid = true
+            return nil
+        }
         let entry: LogEntry = LogEntry(
             view.draft, request: isOfPrimary && isBrief ? id.ofPrimary : id, key: [], answer: isBrief ? answer : answer.remembered
         )
@@ -71,7 +74,10 @@ extension Executor {
         // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them.
         guard let result = cold.attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
             result.reply.count <= Limits.largeValueBytes, !view.hasEnteredOthers, !integrity.hasCorruptEntry(replica)
-        else { return false }
+        else {
+            view.draft.isVoid = true
+            return false
+        }
         memory.noteLookups(Int(result.lookups.all), misses: Int(result.lookups.misses), in: command.database)
         see(ReplyView(result.reply, version: replica.log.position, lookups: result.lookups))
         return true

@@ -65,6 +65,7 @@ package final class Executor: ServingPart {
         if snapshot != nil { view.draft.ignoreFlushes() }
         if isPlainRead { view.verifiesEntries = false }
         let answer: WriteAnswer = run(procedure, by: runner, on: view, as: request)
+        if case .refused = answer { view.draft.isVoid = true } else if cold.hasMissed { view.draft.isVoid = true }
         if blockedClients.areAny, answer == .refused(.interrupted), let queues = blockedClients.promises.obstacle {
             if !cold.hasMissed { awaited = .promise(queues) }
             return answer
@@ -72,7 +73,7 @@ package final class Executor: ServingPart {
         guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, overrun != slot, !cold.hasMissed,
             let needed = conflict(of: view, isWrite: procedure.isWrite, replica)
         else { return answer }
-        awaited = needed
+        (awaited, view.draft.isVoid) = (needed, true)
         return .refused(.interrupted)
     }
 
@@ -187,6 +188,7 @@ package final class Executor: ServingPart {
         // A table that was just copied or repaired may be ahead of the log in parts, and show pages that never belonged together.
         let mayBeTorn: Bool = view.draft.latestVersion > replica.log.commit && view.draft.hasPages
         guard let reply, reply.count <= Limits.procedureBytesMax, !mayBeTorn, !integrity.hasCorruptEntry(replica) else {
+            view.draft.isVoid = true
             return .refused(.interrupted)
         }
         return .answer(.reply(reply))

@@ -48,6 +48,7 @@ final class ColdReads: ServingPart {
     func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         guard isCold(key, in: slot) else { return false }
         missedKeys.append(RecordKey(slot: slot, name: Array(key)))
+        writeSets.view.draft.isVoid = true
         return true
     }
 

@@ -30,7 +30,10 @@ final class PartRunner: ServingPart {
         }
         if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
         var intent: Vote.Intent = Vote.Intent()
-        guard let replies = run(part, by: runner, on: view, replica, slots: &intent.slots) else { return nil }
+        guard let replies = run(part, by: runner, on: view, replica, slots: &intent.slots) else {
+            draft.isVoid = true
+            return nil
+        }
         // A collection that was made and deleted here leaves no head by which the commit could find its pages.
         if isWrite, draft.makesPages { draft.noteGarbage() }
         intent.keys = Self.keyHashes(in: draft)

@@ -27,6 +27,7 @@ typedef struct {
     torc_lua_bytes text;
     const uint8_t *sha; // 40 digits in lower case
     torc_lua_bytes function; // if not empty, the text is a library, and this names the function to call
+    bool follows_own_call; // the previous call of a function belongs to the same write, and may still be undone
     const torc_lua_bytes *words; // KEYS, then ARGV
     size_t key_count, word_count; // the keys are among the words
     int resp; // of the client: 2 or 3
@@ -51,6 +52,13 @@ size_t torc_lua_memory(const torc_lua *lua);
 int torc_lua_check(torc_lua *lua, torc_lua_bytes text, const uint8_t *sha, torc_lua_bytes *error);
 // Runs it; compiled scripts are kept by `sha`, a bounded number. `reply` is RESP for the client, valid until the next use of `lua`.
 int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply);
+
+// The state of a library's variables before the latest call of a function; 0 if it has none, or they were not saved.
+uint64_t torc_lua_savepoint(const torc_lua *lua);
+// Goes back to that state. Does nothing if a call of another write has come since.
+void torc_lua_restore(torc_lua *lua, uint64_t savepoint);
+// False once a library's variables have been too many to save. The host may ask while a function runs.
+bool torc_lua_saves_variables(const torc_lua *lua);
 
 typedef struct {
     torc_lua_bytes library, name, description; // `description.start` is NULL if it has none
