@@ -30,6 +30,7 @@ struct SweepCommand {
                 return limit.map { ContinuousClock.now - begin < $0 } ?? true
             }
         }
+        TrapReporter.install()
         sweep.run(jobs: options.jobs ?? Int(sysconf(Int32(_SC_NPROCESSORS_ONLN))))
         bar.end()
         return report(summary.withLock { $0 }, in: ContinuousClock.now - begin)

@@ -38,6 +38,11 @@ final class SweepTests: XCTestCase {
         XCTAssertNil(World(PlanMaker.plan(request)).run())
     }
 
+    /// Two shards merge just before the world is aged.
+    func test_shardThatIsStillOpening_isNotAged() {
+        XCTAssertNil(World(PlanMaker.plan(PlanRequest(seed: 875_000_001_295))).run())
+    }
+
     func test_sweep_callsBackOnceForEachSeed() {
         let seeds = Mutex<[UInt64]>([])
         var request = PlanRequest(seed: 0)

@@ -8,6 +8,9 @@ package final class Sweep: Sendable {
         var isOver = false
     }
 
+    /// The seed that the calling thread is running.
+    @TaskLocal package static var currentSeed: UInt64?
+
     private let template: PlanRequest
     private let end: UInt64
     private let state: Mutex<State>
@@ -32,7 +35,7 @@ package final class Sweep: Sendable {
                 var request = template
                 request.seed = seed
                 let world = World(Plan.made(by: request))
-                world.run()
+                Self.$currentSeed.withValue(seed) { _ = world.run() }
                 report(RunResult(of: world))
             }
         }

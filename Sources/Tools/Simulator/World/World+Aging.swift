@@ -10,8 +10,11 @@ extension World {
         let replicators: [Replicator] = nodes.compactMap { $0.process?.replicator }
         for node in nodes { node.process?.service.reservations.skipTickets(settings.firstTicket) }
         for slot in slots where settings.firstSequence > 0 {
-            // A shard leaps as a whole, so none of its slots may have had a write.
+            // A shard leaps as a whole, so none of its slots may have had a write. One that is still opening must stay at its base.
             guard let latest = checks.model(of: slot)?.latest,
+                replicators.contains(where: {
+                    $0.replica(slot).epoch == latest.epoch && $0.replica(slot).leadership?.phase == .open
+                }),
                 slots.allSatisfy({ !latest.slots.contains($0) || checks.model(of: $0)?.issued.isEmpty == true })
             else { continue }
             let position: Version = Version(epoch: latest.epoch, sequence: settings.firstSequence)
