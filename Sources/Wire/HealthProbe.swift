@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// What each node tells each other node four times a second, so that they can find a degraded one (docs/design/degraded.md).
+/// What each node tells each other node four times a second, so that they can find a degraded one (docs/design/handover.md).
 package struct HealthProbe: Equatable, Sendable {
     /// A process that the sender finds clearly slower than the others.
     package struct Complaint: Hashable, Sendable {

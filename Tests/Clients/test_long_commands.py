@@ -1,4 +1,4 @@
-"""Commands and scripts that take long or change much (docs/design/long-commands.md)."""
+"""Commands and scripts that take long or change much (docs/design/procedures.md#long-commands)."""
 import asyncio
 import concurrent.futures
 import socket

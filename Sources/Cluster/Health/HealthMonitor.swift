@@ -5,7 +5,7 @@ import TorcReplication
 import TorcWire
 
 /// Finds the degraded nodes: those that a majority finds clearly slower than the others, and those whose disk is stuck or full
-/// (docs/design/degraded.md). It tells `Fitness`, which steers leadership away from them.
+/// (docs/design/handover.md#degraded-nodes). It tells `Fitness`, which steers leadership away from them.
 ///
 /// Invariants:
 /// - A peer is compared with the other peers, so load on all nodes degrades nobody.

@@ -1,7 +1,7 @@
 import TorcEngine
 import TorcRedis
 
-/// Messages in the order of their ids, and the groups that read them: four trees in one head (docs/design/streams.md).
+/// Messages in the order of their ids, and the groups that read them: four trees in one head (docs/design/collections.md).
 /// Fields, keys and values are on disk: do not change them.
 ///
 /// Invariants:

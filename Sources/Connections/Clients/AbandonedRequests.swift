@@ -1,7 +1,7 @@
 import TorcBase
 import TorcUV
 
-/// Notices clients that have given up on their requests (docs/design/consistency.md#abandoned-requests).
+/// Notices clients that have given up on their requests (docs/design/requests.md#abandoned-requests).
 ///
 /// Invariant: once a client has waited in vain and closed its connection, no further request of it is taken up, sent or tried again. It may
 /// have written a newer value elsewhere. A client that closes right after sending has not waited, and its requests run.

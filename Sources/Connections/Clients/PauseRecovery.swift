@@ -1,7 +1,7 @@
 import TorcBase
 import TorcUV
 
-/// Holds the clients' requests while this node cannot trust what it knows: after it stood still (docs/design/consistency.md#abandoned-requests),
+/// Holds the clients' requests while this node cannot trust what it knows: after it stood still (docs/design/requests.md),
 /// and after it has founded a ring (docs/design/membership.md#a-second-ring).
 ///
 /// Invariant: after a pause, no request runs whose client has closed its connection meanwhile, and none before the node has the ring's

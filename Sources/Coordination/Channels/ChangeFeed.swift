@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcServing
 
-/// Tells the nodes whose clients keep caches which keys have changed, under `Topic.changes` (docs/design/tracking.md).
+/// Tells the nodes whose clients keep caches which keys have changed, under `Topic.changes` (docs/design/channels.md#tracking).
 ///
 /// Invariant: if a node has read a key at its leader after `setTracking(true)`, every later change of the key reaches that node as an
 /// `Invalidation`. A `gap` stands in for changes that may have been lost. It comes from:

@@ -1,6 +1,6 @@
 import TorcBase
 
-/// Decides for each request of a connection whether it is sent now or waits (docs/design/consistency.md#pipelines). Redis and JSON
+/// Decides for each request of a connection whether it is sent now or waits (docs/design/requests.md#pipelines). Redis and JSON
 /// connections drive it, and so do the simulator's clients.
 ///
 /// Invariant, if `isStrict`: a request takes effect, or reads, only after every earlier one has done so or never will. So requests are open

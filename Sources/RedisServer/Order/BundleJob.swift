@@ -4,7 +4,7 @@ import TorcModel
 import TorcProtocol
 import TorcRedis
 
-/// Sends the commands that a connection has waiting as one bundle, in a ring of several shards (docs/design/parallel-commit.md#order).
+/// Sends the commands that a connection has waiting as one bundle, in a ring of several shards (docs/design/requests.md#bundles).
 ///
 /// They stay in the input until it is answered, so a bundle that the ring declines costs only time.
 final class BundleJob: RedisJob {

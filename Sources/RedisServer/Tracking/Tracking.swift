@@ -4,7 +4,7 @@ import TorcCoordination
 import TorcModel
 import TorcRedis
 
-/// Finds the clients of this node that an invalidation of the `ChangeFeed` is for (docs/design/tracking.md).
+/// Finds the clients of this node that an invalidation of the `ChangeFeed` is for (docs/design/channels.md#tracking).
 ///
 /// Invariant: a key is tracked from before its read is sent, and leaves the table only with an invalidation for each of its readers.
 final class Tracking {

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcWire
 
-/// Tells the members that are out of space which of this leader's shards go on without them (docs/design/degraded.md).
+/// Tells the members that are out of space which of this leader's shards go on without them (docs/design/handover.md).
 ///
 /// Invariants:
 /// - A member is excused only while the others that are in step form a majority.

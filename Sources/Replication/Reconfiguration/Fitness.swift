@@ -1,7 +1,8 @@
 import TorcBase
 import TorcModel
 
-/// Knows which nodes are degraded (docs/design/degraded.md). A degraded node hands over what it leads, and planned changes do not wait for it.
+/// Knows which nodes are degraded (docs/design/handover.md#degraded-nodes). A degraded node hands over what it leads, and
+/// planned changes do not wait for it.
 ///
 /// Invariant: a verdict only decides what is proposed, and when. No vote, acknowledgement or commit depends on it.
 package final class Fitness: ReplicationPart {

@@ -3,7 +3,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Decides what may run beside a long command that holds only keys (docs/design/long-commands.md#holding-only-keys).
+/// Decides what may run beside a long command that holds only keys (docs/design/procedures.md#holding-only-keys).
 ///
 /// Invariant: nothing changes a held key or flushes its database, and no upkeep runs in its slot. Reads pass, and see the state from
 /// before the command.

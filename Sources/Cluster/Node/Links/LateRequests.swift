@@ -1,7 +1,7 @@
 import TorcModel
 import TorcWire
 
-/// The forwarded requests that have arrived so late that their clients may have given up (docs/design/consistency.md#abandoned-requests).
+/// The forwarded requests that have arrived so late that their clients may have given up (docs/design/requests.md).
 /// They are held until their coordinator says that it has sent all its withdrawals.
 ///
 /// Invariants:

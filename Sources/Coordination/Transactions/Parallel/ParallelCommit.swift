@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// The rounds of one attempt to commit a transaction in several shards at once (docs/design/parallel-commit.md).
+/// The rounds of one attempt to commit a transaction in several shards at once (docs/design/cross-slot.md#parallel-commit).
 ///
 ///     writes:           prepare ───────────┬─▶ end, commit
 ///     contended writes: run ──▶ prepare ───┘

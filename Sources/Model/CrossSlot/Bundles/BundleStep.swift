@@ -1,6 +1,6 @@
 import TorcBase
 
-/// What a shard is asked during a parallel commit (docs/design/parallel-commit.md). A request id names one attempt.
+/// What a shard is asked during a parallel commit (docs/design/cross-slot.md#parallel-commit). A request id names one attempt.
 ///
 /// A part that cannot go ahead is refused for good: with `interrupted` if another attempt may succeed, and with `otherSlot` if its
 /// commands need the general route.

@@ -1,7 +1,7 @@
 import TorcBase
 
 /// A client's commands that take effect together and in order, although their keys are in several shards
-/// (docs/design/parallel-commit.md). No command needs a value from another slot, so each runs at its own leader.
+/// (docs/design/cross-slot.md#parallel-commit). No command needs a value from another slot, so each runs at its own leader.
 ///
 /// A command such as MSET becomes one command for each key, and their replies are merged again.
 package struct CommandBundle: Sendable {

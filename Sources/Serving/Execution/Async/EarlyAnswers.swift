@@ -3,7 +3,8 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// `durability=async`: the leader answers **early**, before a write is committed or a read is confirmed (docs/design/async.md).
+/// `durability=async`: the leader answers **early**, before a write is committed or a read is confirmed
+/// (docs/design/consistency.md#async-databases).
 ///
 /// Only the time of the answer changes. The write goes through the log as usual, tables hold only committed writes, and all other
 /// requests wait as usual.

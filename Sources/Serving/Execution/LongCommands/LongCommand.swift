@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// A procedure that needs more than its share of a turn (docs/design/long-commands.md). Until it is answered it holds its databases,
+/// A procedure that needs more than its share of a turn (docs/design/procedures.md). Until it is answered it holds its databases,
 /// or only the keys that it uses there.
 final class LongCommand {
     ///     queued ──▶ running ──▶ computed ──▶ (answered: a read, a refusal, or effects that fit one log entry)

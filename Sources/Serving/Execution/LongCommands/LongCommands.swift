@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/long-commands.md).
+/// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/procedures.md).
 ///
 /// Invariant: from the moment a long command enters a database to its answer, the leader admits no other request for that database in
 /// the shard (`LockTable`), or none that changes the command's keys (`HeldKeyRules`). The same goes for upkeep from the first slice on. So all

@@ -4,7 +4,7 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// One shard's side of a parallel commit (docs/design/parallel-commit.md).
+/// One shard's side of a parallel commit (docs/design/cross-slot.md#parallel-commit).
 ///
 /// Invariants:
 /// - A part that was refused, aborted or reported absent is never prepared afterwards. Only the leader of the part's epoch could
