@@ -133,8 +133,8 @@ let package = Package(
                 "TorcMembership", "TorcInterface", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash",
                 "CTorcProcessor",
             ]),
-        layer(
-            "TorcServing", on: ["TorcReplication", "TorcEngine", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash"]),
+        layer("TorcKeyspace", on: ["TorcReplication", "TorcEngine", "TorcStore", "TorcWire", "TorcModel", "TorcBase"]),
+        layer("TorcServing", on: ["TorcKeyspace", "TorcReplication", "TorcEngine", "CTorcXXHash"]),
         layer("TorcCoordination", on: ["TorcServing", "TorcReplication", "TorcEngine", "TorcWire", "TorcModel", "TorcBase"]),
         layer(
             "TorcCluster",
