@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcMembership
 import TorcModel
 import TorcStore
