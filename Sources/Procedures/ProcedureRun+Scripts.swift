@@ -19,8 +19,24 @@ extension ProcedureRun {
         if !context.hasRoom { try checkMaxmemory(for: text, isFunction: kind.isFunction) }
         let library: LibraryInterpreters.Interpreter? = kind.isFunction ? try takeInterpreter(of: text) : nil
         defer { library?.handBack() }
-        script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false, library?.lua)
         reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
+        // Variables that cannot be restored must not see a guess. So a spare copy of the library first finds the keys that are needed.
+        if library?.lua.savesVariables == false, view is CrossSlotView {
+            let (published, denied): (Int, Int) = (reply.bytes.count, denials.count)
+            try run(text, words, kind, keyCount: keyCount, in: nil, from: start)
+            guard !draft.isGuess, !share.isUsedUp else { return }
+            reply.truncate(to: published)
+            denials.removeSubrange(denied...)
+            draft.undo(to: start)
+        }
+        try run(text, words, kind, keyCount: keyCount, in: library, from: start)
+    }
+
+    private func run(
+        _ text: Script, _ words: Words, _ kind: ScriptCommand, keyCount: Int, in library: LibraryInterpreters.Interpreter?,
+        from start: Draft.Mark
+    ) throws(RedisFault) {
+        script = (start, !kind.isReadOnly && !text.isReadOnly, hasMetLimit: false, library?.lua)
         // A SELECT in a script ends with it.
         let database: Database = context.database
         defer { (script, context.database) = (nil, database) }
@@ -33,7 +49,7 @@ extension ProcedureRun {
         // As in Redis, a script that raises an error keeps its writes. It loses them if Redis would have let it go on.
         let isUndone: Bool =
             !end.hasReturned && (end.hasExceeded || share.isUsedUp || neededSlot != nil || script?.hasMetLimit == true)
-        library?.endCall(in: draft, isUndone: isUndone || share.isUsedUp || draft.isVoid)
+        library?.endCall(in: draft, isUndone: isUndone || share.isUsedUp || draft.isVoid || draft.isGuess)
         if isUndone {
             reply.truncate(to: published)
             view?.undo(to: start)
@@ -83,8 +99,12 @@ extension ProcedureRun {
                 context.reply.null()
             }
         }
-        // Variables that cannot be restored must never get a value that has not been fetched.
-        if draft.isGuess || draft.isVoid, script.library?.savesVariables == false { context.yield() }
+        // A variable must not keep a false value. To a long command that has been abandoned, every key is missing.
+        if let library = script.library,
+            runner.gate?.isAbandoned == true || (draft.isGuess || draft.isVoid) && !library.savesVariables
+        {
+            context.yield()
+        }
         if context.reply.output.hasShared { context.reply.output = Output(context.reply.output.whole) }
         return neededSlot == nil && !share.isUsedUp ? context.reply.output.bytes.withUnsafeBytes { $0 } : nil
     }

@@ -19,6 +19,12 @@ register('keyless', function(keys, args) local result = count() redis.call('SET'
 register('pop', function(keys) local result = count() redis.call('LPOP', keys[1]) return result end)
 register('select', function(keys) local result = count() redis.call('SELECT', 3) redis.call('INCR', 'other') return result end)
 register('read', function(keys, args) local result = count() redis.call('GET', args[1]) return result end)
+register('scan', function(keys) local result = count() for i = 1, 2e7 do end redis.call('SCAN', 0) return result end)
+register('many', function(keys) for i = 1, 2e7 do end local result = count() for i = 1, 400 do redis.call('GET', 'key:' .. i) end return result end)
+register('spread', function(keys) for i = 0, 19 do redis.call('GET', 'key:' .. i) end return count() end)
+register('wrapped', function(keys, args)
+  limit = limit or coroutine.wrap(function(value) while true do coroutine.yield(value) end end)
+  return args[1] and limit(redis.call('GET', args[1]) or 'default') end)
 register('limit', function(keys, args) limit = padding and limit or redis.call('GET', args[1]) or 'default' return limit end)
 """
 
@@ -43,11 +49,12 @@ class FunctionVariables(unittest.TestCase):
                 pipeline = client.pipeline(transaction=is_transaction)
                 for function in 'short', 'select', 'short', 'long', 'short': pipeline.fcall(f'{name}_{function}', 1, 'k')
                 got += pipeline.execute()
+            got += [client.fcall(f'{name}_{function}', 1, 'k') for function in ('scan', 'many')]
             with contextlib.closing(Link(node.address)) as waiter:
                 waiter.socket.sendall(encode([b'BLPOP', b'jobs', b'0']))
                 until(lambda client=client: client.info('clients')['blocked_clients'], 20, 'it is blocked')
                 got += client.pipeline(transaction=False).rpush('jobs', 1).fcall(f'{name}_pop', 1, 'jobs').execute()[1:]
-            self.assertEqual(got, numbered(14))
+            self.assertEqual(got, numbered(16))
 
     def test_keys_of_other_shards_are_not_guessed(self):
         self.start(5)
@@ -58,6 +65,10 @@ class FunctionVariables(unittest.TestCase):
         for padding in 0, 10_000:
             self.load(name := f'padded{padding}', padding)
             for client in self.clients: self.assertEqual(client.fcall(f'{name}_limit', len(keys), *keys, 'undeclared'), b'stored')
+            self.assertEqual([self.clients[0].fcall(f'{name}_spread', 5, *keys[:5]) for _ in range(3)], numbered(3))
+        self.load('suspended')
+        replies = [self.clients[0].fcall('suspended_wrapped', len(keys), *keys, *more) for more in ([], ['undeclared'])]
+        self.assertEqual(replies, [None, b'stored'])
 
     def test_keys_on_disk_are_not_guessed(self):
         self.start(3, '-memory', '4MiB')

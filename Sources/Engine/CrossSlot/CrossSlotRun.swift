@@ -118,7 +118,7 @@ package final class CrossSlotRun {
         view.begin(in: firstSlots[0], at: now)
         defer { view.draft.end() }
         let progress: Progress = run(with: runner)
-        if case .ready = progress { return progress }
+        if case .ready(let plan) = progress, plan.answers.allSatisfy(\.isApplied) { return progress }
         view.draft.isVoid = true
         return progress
     }

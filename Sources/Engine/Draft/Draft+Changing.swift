@@ -122,6 +122,10 @@ extension Draft {
     /// Notes a change outside the shard that must be undone with the changes that it has now.
     package func noteSideEffect(undo: @escaping () -> Void) { sideEffects.append(undo) }
 
+    /// For a caller that decides later whether the write counts.
+    /// - Returns: what undoes them, in the order in which it must be called.
+    package func takeSideEffects() -> [() -> Void] { exchange(&sideEffects, with: []).reversed() }
+
     @inline(never)
     func undoSideEffects(from count: Int) { while sideEffects.count > count { sideEffects.removeLast()() } }
 

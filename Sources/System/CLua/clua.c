@@ -114,6 +114,8 @@ static int collect(lua_State *L) {
     lua_gc(L, LUA_GCSETSTEPMUL, LUAI_GCMUL);
     // Each collection only halves Lua's own buffer, stack and table of strings.
     torc_lua *lua = clua_of(L);
+    // The undo log holds on to former values, which must not count against the bound.
+    if (lua->used_bytes > HELD_BYTES_MAX) clua_open_variables(L);
     do {
         lua->bytes_after_tidying = lua->used_bytes;
         lua_gc(L, LUA_GCCOLLECT, 0);

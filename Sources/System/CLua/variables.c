@@ -55,11 +55,22 @@ static void append(lua_State *L, walk *w) {
     w->lua->log_length += RECORD_LENGTH;
 }
 
+// True for what coroutine.wrap and string.gmatch return. Other functions in C have only functions and settings as upvalues.
+static bool has_hidden_state(lua_State *L, int function) {
+    bool has_state = false;
+    for (int number = 1; !has_state && lua_getupvalue(L, function, number); number++) {
+        has_state = lua_isthread(L, -1) || lua_type(L, -1) == LUA_TNUMBER;
+        lua_pop(L, 1);
+    }
+    return has_state;
+}
+
 // Notes the value at that index if it can change. False: it cannot be saved.
 static bool find(lua_State *L, walk *w, int index) {
     int type = lua_type(L, index);
     if (type == LUA_TTHREAD) return false;
-    if (type != LUA_TTABLE && (type != LUA_TFUNCTION || lua_iscfunction(L, index))) return true;
+    if (type != LUA_TTABLE && type != LUA_TFUNCTION) return true;
+    if (lua_iscfunction(L, index)) return !has_hidden_state(L, index);
     const void *object = lua_topointer(L, index);
     for (int i = 0; i < w->object_count; i++)
         if (w->objects[i] == object) return true;

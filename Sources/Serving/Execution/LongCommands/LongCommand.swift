@@ -44,6 +44,8 @@ final class LongCommand {
     /// The keyspace events that no log entry carries yet.
     var events: ArraySlice<NameEvent> = []
     var dueAt: Instant
+    /// Those of its write set, once its run has ended.
+    var sideEffects: [() -> Void] = []
     /// True if the copy was stopped while this command was under way. Its result may rest on a corrupt record, even after the repair.
     var wasSuspended: Bool = false
     /// True if a planned reconfiguration waits for this command.
@@ -76,7 +78,13 @@ final class LongCommand {
     }
 
     /// Drops its result and runs it again, with its databases held whole.
-    func restartExclusively() { (heldKeys, phase, effects, pages, pagesWrittenAt, outcome) = (nil, .queued, [], [], nil, nil) }
+    func restartExclusively() {
+        undoSideEffects()
+        (heldKeys, phase, effects, pages, pagesWrittenAt, outcome) = (nil, .queued, [], [], nil, nil)
+    }
+
+    /// Call this when the result of its run will not count.
+    func undoSideEffects() { for undo in exchange(&sideEffects, with: []) { undo() } }
 
     func countTime(until now: Instant) {
         runTime += min(now.since(steppedAt), .seconds(1))

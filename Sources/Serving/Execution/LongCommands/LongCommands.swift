@@ -83,12 +83,14 @@ package final class LongCommands: ReplicatorAccess {
         }
         // Fail instead of retrying: the command's own staged effects may have filled the member.
         if !command.isDecided, let write = command.capacityNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
+            command.undoSideEffects()
             return end(command, replica) {
                 responder.respond(
                     .outcome(.full(reason)), to: command.request.number, at: command.origin)
             }
         }
         if command.heldKeys.map(mustGiveUp) == true { command.restartExclusively() }
+        if case .computed(.refused) = command.phase { command.undoSideEffects() }
         switch command.phase {
         case .queued where waitsForUpkeep(command, replica): command.skipTime(until: now)
         case .queued, .running:
@@ -146,6 +148,9 @@ package final class LongCommands: ReplicatorAccess {
             if let joined { return LongResult(joined: joined.outcome(in: slot)) }
             let reply: [UInt8]
             do throws(OperationFault) { reply = try runner.run(procedure, on: slot) } catch { return LongResult(.refused(error)) }
+            if slot.draft.hasSideEffects, gate.pass({ own.command?.sideEffects = slot.draft.takeSideEffects() }) == nil {
+                slot.draft.isVoid = true
+            }
             guard procedure.isWrite else { return LongResult(.written(.reply(reply))) }
             if slot.draft.databasesUnderFlush.contains(where: slot.draft.hasFlushed) { gate.pass { own.hasScanned = true } }
             // This also reads, and so holds, every key that the command has replaced without looking.
@@ -227,6 +232,7 @@ package final class LongCommands: ReplicatorAccess {
     func requeue(_ command: LongCommand, _ replica: Replica) {
         remove(command, replica)
         guard !command.isDecided else { return responder.respond(.again, to: command.request.number, at: command.origin) }
+        command.undoSideEffects()
         waitingRequests.holdFirst(command.request, from: command.origin, replica, awaited: command.awaited)
     }
 
