@@ -92,7 +92,7 @@ package enum PeerMessage: Equatable, Sendable {
     indirect case provisional(ProvisionalResponses)
     /// The numbers of writes whose clients have given up. Those that the leader has not taken up yet must not run.
     case withdraw([UInt64])
-    /// From a leader that has received requests late. The answer follows all withdrawals that are due.
+    /// From a leader that has received writes late. The answer follows all withdrawals that are due.
     case withdrawalQuery
     case withdrawalsSent
 

@@ -132,6 +132,12 @@ package struct RequestRun: Equatable, Sendable {
         }
     }
 
+    package var hasWrite: Bool {
+        var hasWrite: Bool = false
+        forEach(upTo: 1) { requests, _ in hasWrite = hasWrite || requests[0].isWrite }
+        return hasWrite
+    }
+
     package func filter(byNumber isKept: (UInt64) -> Bool) -> RequestRun {
         var kept: RequestRun = RequestRun(origin: origin, reserving: bytes.count)
         forEach(upTo: 1) { requests, addresses in

@@ -316,6 +316,7 @@ package final class RingNode: AdministeredNode, DepartingNode, GuardedNode, Link
     /// Closes the turn. What the host was given to send in it is complete now.
     package func endTurn() {
         guard phase != .over else { return }
+        if lateRequests.isActive { releaseLateRequests() }
         while let leader = lateRequests.askers.popLast() { send(.withdrawalsSent, to: leader) }
         carryOutEffects()
         guard phase != .over else { return }

@@ -38,7 +38,7 @@ final class AbandoningTests: XCTestCase {
         return String(decoding: entry.value, as: UTF8.self)
     }
 
-    private enum Sequel { case linkRecovers, linkStaysSlow, coordinatorDies }
+    private enum Sequel { case linkRecovers, clientWaitsBeyondTheAnswer, coordinatorDies }
 
     /// A member forwards a SET and withdraws it, and the third node forwards a newer one. The leader gets the newer one, then the older one,
     /// and the withdrawal only some turns later.
@@ -74,25 +74,28 @@ final class AbandoningTests: XCTestCase {
             set(keys[0], to: "old", token: tokens[0], at: node)
             set(keys[1], to: "patient", token: tokens[1], at: node)
         }
-        let requests = exchange(&others[0].messages, with: [])
+        let requests = exchange(&others[0].messages, with: []).filter { $0.to == leader.id }
+        func deliver(from host: TestHost, to node: RingNode) {
+            let messages = host.messages.filter { $0.to == node.replicator.me.node }
+            host.messages.removeAll { $0.to == node.replicator.me.node }
+            for (message, _) in messages { node.onMessage(message, from: host.id) }
+        }
+        func deliverRequests(to node: RingNode) {
+            for (message, _) in requests { node.onLateMessage(message, from: others[0].id) }
+        }
+        let isAnswered = sequel == .clientWaitsBeyondTheAnswer
+        if isAnswered {
+            nodes.turn(leader, deliverRequests)
+            nodes.turn(others[0]) { deliver(from: leader, to: $0) }
+        }
         nodes.turn(others[0]) { $0.coordinator.abandonRequests(before: [tokens[0] + 1]) }
         nodes.turn(others[1]) { set(keys[0], to: "new", token: tokens[2], at: $0) }
-        func deliver(_ messages: [(PeerMessage, to: NodeID)], from host: TestHost, to target: TestHost, isLate: Bool) {
-            for (message, to) in messages where to == target.id {
-                nodes.turn(target) { isLate ? $0.onLateMessage(message, from: host.id) : $0.onMessage(message, from: host.id) }
-            }
+        nodes.turn(leader) { node in
+            deliver(from: others[1], to: node)
+            if isAnswered { deliver(from: others[0], to: node) } else { deliverRequests(to: node) }
         }
-        deliver(exchange(&others[1].messages, with: []), from: others[1], to: leader, isLate: false)
-        deliver(requests, from: others[0], to: leader, isLate: true)
         for _ in 0..<3 { nodes.turn(leader) { _ in } }
         if sequel == .coordinatorDies { nodes.kill(others[0]) }
-        if sequel == .linkStaysSlow {
-            nodes.intercept = { message in
-                guard message == .withdrawalsSent else { return false }
-                deliver([(message, leader.id)], from: others[0], to: leader, isLate: true)
-                return true
-            }
-        }
         XCTAssertTrue(
             nodes.run(until: {
                 others[1].answers[tokens[2]] != nil && (sequel == .coordinatorDies || others[0].answers[tokens[1]] != nil)
@@ -106,13 +109,23 @@ final class AbandoningTests: XCTestCase {
     func test_abandonedWrite_thatArrivesLate_isWithdrawn() throws {
         for isBatched in [false, true] {
             XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .linkRecovers), ["new", "patient"])
-            XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .linkStaysSlow), ["new", "patient"])
+            XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .clientWaitsBeyondTheAnswer), ["new", "patient"])
             XCTAssertEqual(try valuesAfterDelay(isBatched: isBatched, .coordinatorDies), ["new", ""])
             #if DEFECTS
                 XCTAssertEqual(
                     try valuesAfterDelay(isBatched: isBatched, .linkRecovers, .runWithdrawnWrites), ["old", "patient"])
             #endif
         }
+    }
+
+    func test_lateRead_isNotHeld() {
+        var (late, run) = (LateRequests(), RequestRun(origin: 1))
+        late.isInputLate = true
+        TestNodes.keys[0].withUnsafeBytes { key in
+            let view = RequestView(.get, slot: Slot(key: key), key: key, consistency: .quorum, showsVersion: false)
+            _ = run.append(view, RequestRun.Address(number: 1, epoch: 1))
+        }
+        XCTAssertEqual(late.onMessage(.requests(run), from: TestNodes.settings(1).member.node), .handle)
     }
 
     func test_abandonedWrite_isNotResent() throws {

@@ -1,29 +1,25 @@
 import TorcModel
 import TorcWire
 
-/// The forwarded requests that have arrived so late that their clients may have given up (docs/design/requests.md).
-/// They are held until their coordinator says that it has sent all its withdrawals.
+/// The forwarded writes that have arrived so late that their clients may have given up (docs/design/requests.md).
+/// They are held until their coordinator says that it has sent all its withdrawals, and then to the end of the turn, in which more may follow.
 ///
 /// Invariants:
-/// - A late request does not run if its client had given up when the coordinator was asked, or if the coordinator never answers.
+/// - A late write does not run if its client had given up when the coordinator was asked, or if the coordinator never answers.
 /// - A link's other messages keep their order.
 struct LateRequests {
     enum Action {
         case handle
         case wait
         case askCoordinator
-        case release
     }
 
-    /// What has come on one link, from its first late request on.
+    /// What has come on one link, from its first late write on.
     private struct Backlog {
         let node: NodeID
         var messages: [PeerMessage]
-        var queries: Int = 1
+        var isAnswered: Bool = false
     }
-
-    /// An answer that is late itself proves little. But on a link that stays slow, requests must still run.
-    private static let queriesMax: Int = 3
 
     /// True while a message is handled that has been delayed.
     var isInputLate: Bool = false
@@ -34,23 +30,22 @@ struct LateRequests {
     /// False if `onMessage` would say `handle` to every message.
     var isActive: Bool { isInputLate || !backlogs.isEmpty }
 
+    /// The nodes whose backlogs are due at the end of this turn.
+    var answeredNodes: [NodeID] { backlogs.filter(\.isAnswered).map(\.node) }
+
     mutating func onMessage(_ message: PeerMessage, from node: NodeID) -> Action {
         guard let index = backlogs.firstIndex(where: { $0.node == node }) else {
-            guard isInputLate, message.isRequest else { return .handle }
+            guard isInputLate, message.hasWrite else { return .handle }
             backlogs.append(Backlog(node: node, messages: [message]))
             return .askCoordinator
         }
         switch message {
         // Two nodes may be holding each other's messages.
         case .withdrawalQuery: return .handle
-        case .withdrawalsSent:
-            guard isInputLate, backlogs[index].queries < Self.queriesMax else { return .release }
-            backlogs[index].queries += 1
-            return .askCoordinator
-        default:
-            backlogs[index].messages.append(message)
-            return .wait
+        case .withdrawalsSent: backlogs[index].isAnswered = true
+        default: backlogs[index].messages.append(message)
         }
+        return .wait
     }
 
     /// - Returns: the messages to handle, and the numbers of the requests that have been left out of them.
@@ -94,10 +89,18 @@ extension PeerMessage {
         }
     }
 
+    fileprivate var hasWrite: Bool {
+        switch self {
+        case .request(let request): request.operation.isWrite
+        case .requests(let run): run.hasWrite
+        default: false
+        }
+    }
+
     /// Whether the node must be told if it has been delayed.
     package var isTimeSensitive: Bool {
         switch self {
-        case .request, .requests, .withdrawalsSent, .relay: true
+        case .request, .requests, .relay: true
         default: false
         }
     }

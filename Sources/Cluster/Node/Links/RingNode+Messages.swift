@@ -50,7 +50,12 @@ extension RingNode {
         case .handle: handle(message, from: node)
         case .wait: break
         case .askCoordinator: send(.withdrawalQuery, to: node)
-        case .release:
+        }
+    }
+
+    @inline(never)
+    func releaseLateRequests() {
+        for node in lateRequests.answeredNodes {
             let (messages, withdrawn): ([PeerMessage], [UInt64]) = lateRequests.release(node)
             // A coordinator that still waits for a procedure's outcome then asks for it, and learns that nothing was done.
             for number in withdrawn { send(.response(ForwardedResponse(number: number, result: .again)), to: node) }
