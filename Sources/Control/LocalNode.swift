@@ -1,5 +1,4 @@
 import TorcBase
-import TorcDefects
 import TorcModel
 import TorcWire
 import TorcMembership

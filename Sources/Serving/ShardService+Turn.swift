@@ -9,7 +9,7 @@ extension ShardService {
     /// - Parameter intervals: how many times 50 ms this tick stands for.
     package func onTick(intervals: Int = 1) {
         replicator.beginTick(intervals: intervals)
-        flushMarkers.watchFlushes()
+        keyspace.watchFlushes()
         expirer.onTick(intervals: intervals)
         accesses.onTick()
         if evicts { evictor.onTick() }
@@ -35,8 +35,7 @@ extension ShardService {
     /// True if nothing needs a tick within `span`.
     package func isIdle(for span: Duration) -> Bool {
         replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
-            && votes.isEmpty && waitingRequests.blockedShards.isEmpty && lockTable.longCommands.isEmpty
-            && expirer.isIdle(for: span)
+            && votes.isEmpty && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
             && !feed.isFollowed
     }
 
@@ -44,7 +43,7 @@ extension ShardService {
     package var nextTurnAt: Instant? {
         if keyEvents.hasUnpublishedEvents { return replicator.now }
         return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(evicts ? evictor.nextStepAt : nil)
-            .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommandQueue.nextStepAt)
+            .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
             .orEarlier(provisional.nextReminderAt)
     }
 
@@ -54,11 +53,11 @@ extension ShardService {
         if replicator.isBeyondMemory { parking.resume() }
         if evicts { evictor.step() }
         if isDue(collector.nextStepAt) { collector.step() }
-        if isDue(slotLocks.nextStepAt) { lockResolver.resolveLocks() }
-        if isDue(longCommandQueue.nextStepAt), longCommands.step() { admission.resumeBlocked() }
+        if isDue(slotLocks.nextStepAt) { slotLocks.resolveLocks() }
+        if isDue(longCommands.nextStepAt) { longCommands.step() }
         if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
         if isDue(provisional.nextReminderAt) { provisional.remindSlowMembers() }
-        if blockedClients.hasDeferred, !waitingRequests.blockedShards.isEmpty { blockedClients.retryDeferred() }
+        if blockedClients.hasDeferred, !admission.blockedShards.isEmpty { blockedClients.retryDeferred() }
         replicator.runTimers()
         guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
         replicator.beginFlush()
@@ -83,15 +82,13 @@ extension ShardService {
     }
 
     /// A standby has the keys that its source has.
-    private var evicts: Bool { memory.hasMemoryLimits && !config.isStandby }
+    private var evicts: Bool { memory.hasMemoryLimits && !admission.isStandby }
     private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
     private var hasWork: Bool {
-        heldReads.isDue || responder.hasWork || blockedClients.isAnyDue || blockedClients.promises.hasEnded
-            || waitingRequests.hasDrainedLog
+        readPath.isDue || responder.hasWork || blockedClients.isAnyDue || blockedClients.promises.hasEnded
+            || admission.hasDrainedLog
     }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
-
-    private func answerReads() { if readPath.answerReads() { admission.resumeBlocked() } }
 
     private func flush() {
         var rounds: Int = 0
@@ -102,16 +99,16 @@ extension ShardService {
             #endif
             replicator.commitAcknowledged()
             if replicator.isBeyondMemory { parking.resume() }
-            if waitingRequests.hasDrainedLog { admission.resumeBlocked() }
+            if admission.hasDrainedLog { admission.resumeBlocked() }
             replicator.handleOwnMessages()
             responder.deliverLocal()
-            if blockedClients.isAnyDue { waker.wakeWaiters() }
+            if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
             if exchange(&blockedClients.promises.hasEnded, with: false) { admission.resumeBlocked() }
-            if heldReads.isDue { answerReads() }
+            if readPath.isDue { readPath.answerReads() }
             replicator.stepShards()
             if replicator.confirmations.isRoundDue {
                 replicator.confirmations.ask()
-                answerReads()
+                readPath.answerReads()
             }
             replicator.flush()
             onDurable()

@@ -134,7 +134,7 @@ final class HealthMonitor {
                 verdict.onProbation.insert(node)
             }
         }
-        replicator.onVerdict(verdict)
+        replicator.fitness.onVerdict(verdict)
         let own: Degradation? = members.firstIndex(of: local.me).flatMap { causes[$0] }
         setOwnCause(own ?? (verdict.degraded.contains(local.me) ? .full : nil))
         drained = replicator.targets.leaderRules.drained.filter { node in

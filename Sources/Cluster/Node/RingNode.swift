@@ -1,7 +1,6 @@
 import TorcBase
 import TorcControl
 import TorcCoordination
-import TorcDefects
 import TorcInterface
 import TorcMembership
 import TorcModel

@@ -1,5 +1,4 @@
 import TorcBase
-import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis

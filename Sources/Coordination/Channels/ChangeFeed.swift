@@ -1,5 +1,4 @@
 import TorcBase
-import TorcKeyspace
 import TorcModel
 import TorcServing
 

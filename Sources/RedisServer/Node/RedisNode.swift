@@ -1,7 +1,6 @@
 import TorcBase
 import TorcConnections
 import TorcCoordination
-import TorcKeyspace
 import TorcModel
 import TorcProcedures
 import TorcProtocol

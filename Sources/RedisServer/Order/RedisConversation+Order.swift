@@ -1,5 +1,4 @@
 import TorcConnections
-import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcRedis

@@ -1,6 +1,5 @@
 import TorcBase
 import TorcConnections
-import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcProtocol

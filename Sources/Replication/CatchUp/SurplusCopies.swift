@@ -11,18 +11,9 @@ import TorcWire
 ///   living members, at least a majority, were equal at one position of it.
 /// - If the leader knows the digest at the surplus copy's position, the two must be equal. Otherwise both copies are scrubbed, and the
 ///   surplus one stays until it is known to be the corrupt one.
-package final class SurplusCopies: OwnedByReplicator {
+package final class SurplusCopies: ReplicationPart {
     /// The copies that wait for their leader's permission to be dropped.
     private var surplus = ShardQueue()
-
-    package let link: ReplicatorLink
-    private let capacity: Capacity
-    private let spreader: ConfigurationSpreader
-    private let integrity: Integrity
-
-    init(_ link: ReplicatorLink, _ capacity: Capacity, _ spreader: ConfigurationSpreader, _ integrity: Integrity) {
-        (self.link, self.capacity, self.spreader, self.integrity) = (link, capacity, spreader, integrity)
-    }
 
     func step(_ replica: Replica) {
         guard isSurplus(replica) else { return }
@@ -93,7 +84,7 @@ package final class SurplusCopies: OwnedByReplicator {
                 .contradiction(
                     "slot \(replica.shard) has digest \(replica.tally.digest) here, and another one at its new members; "
                         + "this copy stays until it is known which is wrong"))
-            integrity.requestScrub(of: replica)
+            scrubber.prioritize(replica)
         }
         replica.dropDelay = delay
     }
@@ -163,7 +154,7 @@ package final class SurplusCopies: OwnedByReplicator {
         guard known.contains(where: { $0?.position == copy.position && $0?.digest != copy.digest }) else { return false }
         if !leadership.sawDifferingCopy {
             leadership.sawDifferingCopy = true
-            integrity.requestScrub(of: replica)
+            scrubber.prioritize(replica)
         }
         return true
     }

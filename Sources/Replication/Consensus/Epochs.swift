@@ -7,20 +7,19 @@ import TorcWire
 /// Enters the epoch of a decided configuration: steps down, cuts the log at the base, and leads or follows.
 ///
 /// Invariant: a leader serves only once a majority of its epoch is complete.
-package final class Epochs: OwnedByReplicator {
+package final class Epochs: ReplicationPart {
     package private(set) var reconfigurationTimes = ReconfigurationTimes()
 
-    package let link: ReplicatorLink
-    private let spreader: ConfigurationSpreader
-    private let copier: Copier
-    private let suspicions: Suspicions
-    private let budget: ChangeBudget
-
-    init(
-        _ link: ReplicatorLink, _ spreader: ConfigurationSpreader, _ copier: Copier, _ suspicions: Suspicions,
-        _ budget: ChangeBudget
-    ) {
-        (self.link, self.spreader, self.copier, self.suspicions, self.budget) = (link, spreader, copier, suspicions, budget)
+    /// `configuration` was decided. Decisions arrive in any order and any number of times.
+    /// - Parameter node: where the news came from. It is asked for all its configurations if the shard has split or merged.
+    package func adopt(_ configuration: Configuration, from node: NodeID? = nil) {
+        let replica: Replica = replica(configuration.shard)
+        guard configuration.epoch > replica.epoch else { return }
+        if replica.configuration.map(configuration.hasShape) == true { return enter(configuration, replica) }
+        if configuration.slots.count == settings.slotCount {
+            return reshaper.adopt(table: [ShardConfiguration(shard: replica.shard, configuration: configuration)], from: node)
+        }
+        reshaper.askForTable(node)
     }
 
     func enter(_ configuration: Configuration, _ replica: Replica) {
@@ -28,12 +27,12 @@ package final class Epochs: OwnedByReplicator {
         if let old = replica.primary, old != configuration.primary, !replicator.isAlive(old) { delegate?.onFailover() }
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
-        startEmptyIfFirst(configuration, of: replica)
+        bootstrap.startEmptyIfFirst(configuration, of: replica)
         if replica.leadership != nil || configuration.primary == me { delegate?.onLeaderChange() }
         let closedSince = stepDown(replica)
         replicator.rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []
-        if let leader = replica.configuration?.primary { suspicions.noteProgress(from: leader, now: now) }
+        if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
         replicator.setConfiguration(configuration, of: replica)
         // A union continues no single log.
         replica.bases.add(
@@ -48,7 +47,7 @@ package final class Epochs: OwnedByReplicator {
         replica.mustReopen = false
         replica.recoverySource = nil
         replica.pullSource = nil
-        suspicions.awaited.remove(replica.shard)
+        failover.stopAwaiting(replica.shard)
         replica.hasGap = false
         alignLog(replica)
         replicator.saveRecord(of: replica)
@@ -67,29 +66,19 @@ package final class Epochs: OwnedByReplicator {
         attend(replica)
     }
 
-    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
-    /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
-    private func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
-        guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
-            replica.log.position == .zero, replica.tally.bytes == 0
-        else { return }
-        replica.holding = .whole
-        replica.heldEpoch = configuration.epoch
-    }
-
     /// Ends this node's leadership, proposal and pull of the old epoch.
     /// - Returns: when the shard was closed, if this is a planned change.
     func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
         if let leadership = replica.leadership {
             if case .closing(_, let since) = leadership.phase {
-                budget.closingCount -= 1
+                reconfigurer.endClosing()
                 closedSince = since
             }
             delegate?.onStepDown(from: leadership)
             replica.leadership = nil
         }
-        budget.endProposal(of: replica)
+        paxos.endProposal(of: replica)
         copier.endPull(of: replica)
         return closedSince
     }
@@ -200,6 +189,6 @@ package final class Epochs: OwnedByReplicator {
     private func route(_ replica: Replica, by configuration: Configuration) {
         replicator.setConfiguration(configuration, of: replica)
         replicator.noteReconfigured(replica)
-        suspicions.awaited.remove(replica.shard)
+        failover.stopAwaiting(replica.shard)
     }
 }

@@ -8,12 +8,7 @@ import TorcWire
 ///
 /// An outvoted member, even the leader, is repaired from another. If no digest has a majority, the shard stops and all members
 /// scrub it, so that a corrupt copy detects itself.
-final class AntiEntropy: OwnedByReplicator {
-    let link: ReplicatorLink
-    private let integrity: Integrity
-
-    init(_ link: ReplicatorLink, _ integrity: Integrity) { (self.link, self.integrity) = (link, integrity) }
-
+final class AntiEntropy: ReplicationPart {
     // MARK: At the leader
 
     /// Must follow the turn's stream.
@@ -91,7 +86,7 @@ final class AntiEntropy: OwnedByReplicator {
             // The leader's copy may be the corrupt one. The members then outvote it, so wait for a second mismatch.
             guard own != report, replica.isDisputed else {
                 integrity.mark(replica, isDisputed: own != report)
-                return own != report ? integrity.requestScrub(of: replica) : ()
+                return own != report ? scrubber.prioritize(replica) : ()
             }
             return integrity.markCorrupt(
                 replica, "has digest \(own.digest) here, and \(report.digest) at its primary \(member.node)")
@@ -103,7 +98,7 @@ final class AntiEntropy: OwnedByReplicator {
             .contradiction(
                 "slot \(report.shard) has digest \(own.digest) here at \(report.position), and \(report.digest) at its "
                     + "primary \(member.node)"))
-        integrity.requestScrub(of: replica)
+        scrubber.prioritize(replica)
     }
 
     /// This copy was outvoted. The order is ignored if the copy has since been repaired or found equal: repairing an intact copy
@@ -127,11 +122,11 @@ final class AntiEntropy: OwnedByReplicator {
 /// copy (`chooseCopy`).
 extension AntiEntropy {
     private func dispute(_ replica: Replica, _ votes: DigestVotes) {
-        integrity.requestScrub(of: replica)
+        scrubber.prioritize(replica)
         replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, now + settings.pullTimeout)
         guard !replica.isDisputed else { return }
         integrity.mark(replica, isDisputed: true)
-        notice(.contradiction(integrity.disputeReason(replica)))
+        notice(.contradiction(disputeReason(replica)))
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
@@ -141,5 +136,20 @@ extension AntiEntropy {
         integrity.mark(replica, isDisputed: false)
         notice(.warning("slot \(replica.shard) goes on: a majority of its copies has the same digest again"))
         if replica.leadership != nil { delegate?.onResume(of: replica) }
+    }
+
+    func disputeReason(_ replica: Replica) -> String {
+        "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
+            + "(\(describeVotes(replica))); see REPAIR"
+    }
+
+    /// Each member's digest, as far as the leader knows.
+    func describeVotes(_ replica: Replica) -> String {
+        let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
+        let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
+            let digest = replica.votes?.digest(of: member)
+            return digest.map { "digest \($0) at \(member.node)" } ?? "none known of \(member.node)"
+        }
+        return ([own] + others).joined(separator: ", ")
     }
 }

@@ -52,7 +52,7 @@ extension ForcedReconfiguration {
         guard replica.recoverySource == me,
             let value = rules.successor(of: configuration, base: replica.log.position, above: replica.repairFloor)
         else { return }
-        adopter.adopt(value)
+        epochs.adopt(value)
         spreader.spread(value, of: replica.shard)
     }
 }

@@ -80,7 +80,3 @@ struct RecoveryRules {
         return (epoch / epochStep + 2) * epochStep + mark
     }
 }
-
-extension Replicator {
-    var recoveryRules: RecoveryRules { RecoveryRules(me: me, isLost: isLost) }
-}

@@ -25,8 +25,7 @@ extension Replicator {
         surplusCopies.askForDrops()
         reconfigurer.sweep(intervals: intervals)
         merger.onTick()
-        adopter.onTick()
-        formerRequests.onTick()
+        reshaper.onTick()
     }
 
     package func endTick() {

@@ -1,6 +1,5 @@
 import Glibc
 import TorcCluster
-import TorcDefects
 import TorcModel
 import TorcReplication
 import TorcServing

@@ -1,6 +1,5 @@
 import TorcBase
 import TorcEngine
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -11,16 +10,7 @@ import TorcReplication
 ///
 /// Invariants: the lock records the progress, so the next leader can resume. Each key goes from its old value to its new one in a
 /// single write, so a read at `one` finds one or the other.
-final class StoredRelocations: ReplicatorAccess {
-    let replicator: Replicator
-    private let lockTable: LockTable
-    private let keyspace: Keyspace
-    private let writeSets: WriteSets
-
-    init(_ replicator: Replicator, _ lockTable: LockTable, _ keyspace: Keyspace, _ writeSets: WriteSets) {
-        (self.replicator, self.lockTable, self.keyspace, self.writeSets) = (replicator, lockTable, keyspace, writeSets)
-    }
-
+final class StoredRelocations: ServingPart {
     /// - Precondition: the lock is committed or aborted, and no write under it is pending.
     func resolve(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
         guard let relocation = lock.relocation, let version = replica.nextVersion else { return }
@@ -46,7 +36,7 @@ final class StoredRelocations: ReplicatorAccess {
             draft.remove(draft.entry(SlotLock.name(in: slot)))
         }
         lockTable.noteLock(version, at: slot, replica)
-        writeSets.propose(draft, in: replica)
+        propose(draft, in: replica)
     }
 
     /// Removes a key that has moved away, unless a staged key is about to replace it.

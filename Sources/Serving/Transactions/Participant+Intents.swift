@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcEngine
 import TorcModel
 import TorcReplication
@@ -87,7 +86,7 @@ extension Participant {
     ) -> Bool {
         if effects.isStaged {
             guard let lock = slotLocks.openLock(id, replica) else { return false }
-            lockSteps.end(lock, as: .committed, replica, draft)
+            slotLocks.end(lock, as: .committed, replica, draft)
         } else {
             for change in effects.changes { draft.make(change) }
             draft.events? += events(of: effects, in: id.slot)

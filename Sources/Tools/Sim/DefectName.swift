@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcReplication

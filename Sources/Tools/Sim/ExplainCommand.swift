@@ -1,6 +1,5 @@
 import Glibc
 import TorcBase
-import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcSimulator

@@ -1,7 +1,6 @@
 import Glibc
 import Synchronization
 import TorcBase
-import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcReplication

@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcInterface
 import TorcModel
 import TorcWire

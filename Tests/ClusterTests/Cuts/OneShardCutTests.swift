@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcModel
 import XCTest
 

@@ -1,5 +1,4 @@
 import Synchronization
-import TorcDefects
 import TorcModel
 import TorcReplication
 import TorcSimulator

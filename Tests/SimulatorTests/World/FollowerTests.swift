@@ -1,5 +1,4 @@
 import TorcBase
-import TorcDefects
 import TorcFeed
 import TorcModel
 import XCTest

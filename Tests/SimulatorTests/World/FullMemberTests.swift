@@ -1,6 +1,5 @@
 import TorcBase
 import TorcCluster
-import TorcDefects
 import TorcModel
 import XCTest
 

@@ -1,5 +1,4 @@
 import TorcCluster
-import TorcDefects
 import TorcModel
 import XCTest
 

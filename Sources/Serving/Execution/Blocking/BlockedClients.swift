@@ -4,30 +4,32 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting).
+/// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting). The leader pops nothing for a waiter.
+/// It wakes the first waiters of a queue when their commands would succeed, and their coordinators resend them as ordinary
+/// requests. So no element is popped for a dead or paused node, and waiters need no replication.
 ///
 /// Invariant: a key is due whenever the head of one of its queues may succeed and has not been woken. That is after a write to the key,
 /// and when a queue has a new head.
-package final class BlockedClients: ReplicatorAccess {
+package final class BlockedClients: ServingPart {
     /// How long a woken waiter may hold up the waiters behind it.
     private static let wakeTimeout = Duration.milliseconds(200)
 
-    var waiters: [Waiter.ID: Waiter] = [:]
+    private static let wokenAtOnceMax: Int = 128
+    private static let burstMin: Int = 8
+
+    private var waiters: [Waiter.ID: Waiter] = [:]
     private var names: [Slot: [[UInt8]: KeyQueues]] = [:]
     private var slots = SlotSet()
-    var due: [KeyQueues] = []
+    private var arrivals: UInt64 = 0
+    private var due: [KeyQueues] = []
     /// Due keys that could not be checked, because the shard was not free or the turn was too long.
-    var deferred: [KeyQueues] = []
+    private var deferred: [KeyQueues] = []
     /// In order of waking. Some of these waiters have left since.
     private var woken = Deque<(waiter: Waiter, at: Instant)>()
 
-    lazy var promises: Promises = Promises(self)
+    private(set) lazy var promises: Promises = Promises(self)
     /// How many waiters have been woken and have not left.
     private var awakeCount: Int = 0
-
-    package let replicator: Replicator
-
-    init(_ replicator: Replicator) { self.replicator = replicator }
 
     package var waiterCount: Int { waiters.count }
     var wokenCount: Int { woken.count }
@@ -57,6 +59,19 @@ package final class BlockedClients: ReplicatorAccess {
 
     // MARK: Queues
 
+    func onWaiter(_ message: WaiterMessage, from node: NodeID) {
+        switch message {
+        case .wait(let number, let slot, let since, let queues, let procedure):
+            let id: Waiter.ID = Waiter.ID(node: node, number: number)
+            arrivals += 1
+            writeSets.watchHeads(in: slot)
+            let side: Side? = executor.runner?.side(poppedBy: procedure)
+            add(Waiter(id, in: slot, rank: (since, waiters[id]?.rank.arrival ?? arrivals), queues, procedure, side: side))
+        case .leave(let number): remove(.init(node: node, number: number))
+        case .wake(let number): responder.coordinator?.onWake(number)
+        }
+    }
+
     /// The link to the node has closed. It will register its waiters again on the next link.
     func forgetWaiters(of node: NodeID) {
         for waiter in all(of: node) { remove(waiter.id) }
@@ -66,7 +81,7 @@ package final class BlockedClients: ReplicatorAccess {
         waiters.values.filter { $0.id.node == node }.sorted { $0.id.number < $1.id.number }
     }
 
-    func add(_ waiter: Waiter) {
+    private func add(_ waiter: Waiter) {
         remove(waiter.id)
         waiters[waiter.id] = waiter
         for queue in waiter.queues {
@@ -83,7 +98,7 @@ package final class BlockedClients: ReplicatorAccess {
         }
     }
 
-    func remove(_ id: Waiter.ID) {
+    private func remove(_ id: Waiter.ID) {
         guard let waiter = waiters.removeValue(forKey: id) else { return }
         if waiter.isWoken { awakeCount -= 1 }
         for queue in waiter.queues {
@@ -125,7 +140,55 @@ package final class BlockedClients: ReplicatorAccess {
     /// Checks the deferred keys again in this turn.
     func retryDeferred() { due += exchange(&deferred, with: []) }
 
-    func wake(_ waiter: Waiter) {
+    func wakeWaiters() {
+        // One waiter may head thousands of queues.
+        var tried = Set<Waiter.ID>()
+        for queues in exchange(&due, with: []) {
+            queues.isDue = false
+            defer { promises.review(queues) }
+            guard !queues.all.isEmpty, !wakeHeads(of: queues, &tried) else { continue }
+            queues.isDue = true
+            deferred.append(queues)
+        }
+    }
+
+    /// - Returns: false if the key has to be checked again later.
+    private func wakeHeads(of queues: KeyQueues, _ tried: inout Set<Waiter.ID>) -> Bool {
+        let replica: Replica = replica(queues.slot)
+        let database: Database = queues.all.first?.waiters.first?.procedure.database ?? .zero
+        guard admission.isClear(replica, .forWaking, for: database, in: queues.slot), !executor.isTurnLong() else { return false }
+        for (_, queue) in queues.all {
+            guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
+            for waiter in served(in: queue, queues.slot, replica) { wake(waiter) }
+        }
+        // A result based on a corrupt entry is void. The queues are checked again after the repair.
+        return !integrity.hasCorruptEntry(replica)
+    }
+
+    /// Finds the waiters to wake by running their commands in order, on a write set that is then discarded.
+    private func served(in queue: [Waiter], _ slot: Slot, _ replica: Replica) -> ArraySlice<Waiter> {
+        // No page has this version yet.
+        let view: ProcedureView = writeSets.begin(replica.nextVersion ?? .zero, in: slot, of: replica)
+        defer {
+            view.draft.end()
+            executor.clearOverrun()
+        }
+        func isServed(_ waiter: Waiter) -> Bool {
+            view.draft.scope = waiter.procedure.database == .zero ? .slotAmongOthers : .slot
+            guard let reply = try? executor.runner?.run(waiter.procedure, on: view) else { return true }
+            return !reply.isEmpty && ProcedureReply(reply).sequel == nil
+        }
+        guard let first = queue.first, isServed(first) else { return [] }
+        // A command that only reads leaves everything to the next one.
+        guard first.procedure.isWrite else { return queue[...] }
+        // An attempt that overran the turn is undone, so the next one would find the same element.
+        let others: ArraySlice<Waiter> = queue.dropFirst().prefix(Self.wokenAtOnceMax - 1)
+        let count: Int = 1 + others.prefix { executor.overrun == nil && !executor.isTurnLong() && isServed($0) }.count
+        // Attempts from different nodes race each other. Except in a burst, the first waiter should get the first element.
+        return count >= Self.burstMin ? queue.prefix(count) : queue.prefix(count).prefix { $0.id.node == first.id.node }
+    }
+
+    private func wake(_ waiter: Waiter) {
         guard !waiter.isWoken else { return }
         waiter.isWoken = true
         awakeCount += 1

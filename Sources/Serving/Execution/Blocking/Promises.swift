@@ -50,8 +50,8 @@ final class Promises: AwaitedKeys {
     }
 
     /// The promised key that a request other than a procedure would change or lock.
-    func obstacle(to request: ForwardedRequest, wakeWaiters: () -> Void) -> KeyQueues? {
-        if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot, wakeWaiters) }
+    func obstacle(to request: ForwardedRequest) -> KeyQueues? {
+        if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot) }
         let names: [[UInt8]] =
             switch request.operation {
             case .write: [request.key]
@@ -64,9 +64,9 @@ final class Promises: AwaitedKeys {
     }
 
     /// A transaction may hold locks that keep a waiter from being woken. So it waits only for those that are awake.
-    private func obstacle(to fetch: SlotFetch, in slot: Slot, _ wakeWaiters: () -> Void) -> KeyQueues? {
+    private func obstacle(to fetch: SlotFetch, in slot: Slot) -> KeyQueues? {
         guard !fetch.isOfWokenClient, clients.areAny(in: slot), !clients.has(.overtakeWaiters) else { return nil }
-        if clients.isAnyDue { wakeWaiters() }
+        if clients.isAnyDue { clients.wakeWaiters() }
         return fetch.names.lazy.compactMap { [clients] in clients.queues(named: $0, in: slot) }.first { $0.awakeCount > 0 }
     }
 

@@ -1,5 +1,4 @@
 import TorcEngine
-import TorcKeyspace
 import TorcModel
 
 /// The keys that a long command has read so far, present or missing. Until it ends, others may read them but not change them.

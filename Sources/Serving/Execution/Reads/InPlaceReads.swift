@@ -1,33 +1,24 @@
 import TorcBase
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 
 /// Serves reads straight from their buffers. The GETs of one client or message form a `ReadGroup`, which waits for one confirmation.
 ///
 /// Invariant: a group is confirmed only if each of its shards is still in the epoch in which it was read.
-package final class InPlaceReads: ReplicatorAccess {
+package final class InPlaceReads: ServingPart {
     /// A larger value goes through `ReadPath`, which shares it instead of copying it.
     private static let valueBytesMax: Int = 4_096
     /// After this long the members are asked again, and a group's reads no longer wait for each other.
     private static let patience: Duration = .milliseconds(100)
 
     private var groups: RoundQueue<ReadGroup> = RoundQueue()
-
-    package let replicator: Replicator
-    private let responder: Responder
+    private let admission: Admission
     private let keyspace: Keyspace
-    private let clearance: Clearance
-    private let heldReads: HeldReads
     private let memory: MemoryLimits
-    private let executor: Executor
 
-    init(
-        _ replicator: Replicator, _ responder: Responder, _ keyspace: Keyspace, _ clearance: Clearance, _ heldReads: HeldReads,
-        _ memory: MemoryLimits, _ executor: Executor
-    ) {
-        (self.replicator, self.responder, self.keyspace, self.clearance) = (replicator, responder, keyspace, clearance)
-        (self.heldReads, self.memory, self.executor) = (heldReads, memory, executor)
+    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits) {
+        (self.admission, self.keyspace, self.memory) = (admission, keyspace, memory)
+        super.init(replicator)
     }
 
     package func makeReadGroup(for origin: Origin) -> ReadGroup {
@@ -64,7 +55,7 @@ package final class InPlaceReads: ReplicatorAccess {
         guard replica.memberCount == 1 || request.consistency == .one, failure == nil else { return nil }
         var takesMore: Bool?
         if case .get = request.kind {
-            guard clearance.mayReadLocally(replica, in: request.slot, at: request.consistency) else { return nil }
+            guard admission.mayReadLocally(replica, in: request.slot, at: request.consistency) else { return nil }
             _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
         } else if case .command(let command) = request.kind, replica.memberCount == 1 {
             _ = executor.show(command, in: request.slot, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
@@ -77,7 +68,7 @@ package final class InPlaceReads: ReplicatorAccess {
     @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
         guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed),
-            clearance.mayReadInPlace(replica, in: request.slot)
+            admission.mayReadInPlace(replica, in: request.slot)
         else {
             return false
         }
@@ -128,7 +119,7 @@ package final class InPlaceReads: ReplicatorAccess {
         guard item.replica.epoch == item.epoch, let leadership = item.replica.leadership else {
             return false
         }
-        return clearance.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
+        return admission.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
     }
 
     /// Voids all reads of the shard. Other reads in a peer's group stay.
@@ -151,7 +142,7 @@ package final class InPlaceReads: ReplicatorAccess {
         for group in groups.filter({ now.since($0.since) > Self.patience }) {
             for item in group.items { confirmations.want(for: item.replica) }
         }
-        heldReads.hurry()
+        readPath.hurry()
     }
 
     /// True if only some of its shards are unconfirmed, or if it has waited so long that there may be no majority.

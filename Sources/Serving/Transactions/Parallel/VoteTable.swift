@@ -1,5 +1,4 @@
 import TorcBase
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -7,7 +6,7 @@ import TorcReplication
 ///
 /// Invariant: every stored vote of a serving shard has a row here, and a prepared one has its keys locked. A row ends with the leadership,
 /// and the next leader rebuilds it from the vote.
-package final class VoteTable: ReplicatorAccess {
+package final class VoteTable: ServingPart {
     /// A transaction whose coordinator has left its votes behind.
     package struct Abandoned {
         package let attempt: RequestID
@@ -46,20 +45,6 @@ package final class VoteTable: ReplicatorAccess {
     private static let committedLifetime: Duration = .seconds(1)
 
     private var rows: [Vote.ID: Row] = [:]
-
-    package let replicator: Replicator
-    private let config: ServingConfiguration
-    private let lockTable: LockTable
-    private let keyspace: Keyspace
-    private let reservations: Reservations
-
-    init(
-        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
-        _ reservations: Reservations
-    ) {
-        (self.replicator, self.config, self.lockTable, self.keyspace) = (replicator, config, lockTable, keyspace)
-        self.reservations = reservations
-    }
 
     package var isEmpty: Bool { rows.isEmpty }
 
@@ -121,7 +106,7 @@ package final class VoteTable: ReplicatorAccess {
     func restore(in slot: Slot, of replica: Replica) {
         var (ids, after): ([Vote.ID], [UInt8]?) = ([], nil)
         repeat {
-            var budget: WalkBudget = WalkBudget(entries: config.settings.walkEntriesMax)
+            var budget: WalkBudget = WalkBudget(service.settings)
             after = keyspace.walk(.space(.votes), after: after, in: slot, &budget) {
                 if let id = Vote.ID(name: $0.key, in: slot) { ids.append(id) }
             }

@@ -1,12 +1,11 @@
 import TorcBase
 import TorcEngine
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
 
 /// Connects `Evictor` and `AccessTracker` to the turn, and refuses writes in a database that is full.
-package final class MemoryLimits: ReplicatorAccess {
+package final class MemoryLimits: ServingPart {
     /// True if some database has a `maxmemory`.
     private(set) var hasMemoryLimits: Bool = false
     /// True if some database has a `maxmemory` or an eviction policy.
@@ -15,23 +14,11 @@ package final class MemoryLimits: ReplicatorAccess {
     package private(set) var isAnyDatabaseFull: Bool = false
     private var lookups: LookupCounts = LookupCounts()
 
-    package let replicator: Replicator
-    private let config: ServingConfiguration
-    private let cold: ColdReads
-    private let accesses: AccessTracker
-    private let evictor: Evictor
-
-    init(
-        _ replicator: Replicator, _ config: ServingConfiguration, _ cold: ColdReads, _ accesses: AccessTracker, _ evictor: Evictor
-    ) {
-        (self.replicator, self.config, self.cold, self.accesses, self.evictor) = (replicator, config, cold, accesses, evictor)
-    }
-
     func onParametersChanged() {
-        evictor.onParameters(config.parameters)
-        accesses.onParameters(config.parameters)
+        evictor.onParameters(service.parameters)
+        accesses.onParameters(service.parameters)
         hasMemoryLimits = evictor.hasPools && !replicator.isGateway
-        notesAccesses = (0...UInt8.max).contains { config.parameters.tracksAccesses(in: Database(number: $0)) }
+        notesAccesses = (0...UInt8.max).contains { service.parameters.tracksAccesses(in: Database(number: $0)) }
         isAnyDatabaseFull = false
         if hasMemoryLimits { review() }
     }
@@ -79,7 +66,7 @@ package final class MemoryLimits: ReplicatorAccess {
 
     @inline(never)
     func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
-        guard let database = Database(of: name, in: slot), config.parameters.tracksAccesses(in: database) else { return }
+        guard let database = Database(of: name, in: slot), service.parameters.tracksAccesses(in: database) else { return }
         accesses.noteAccess(to: name, in: slot, writtenAt: writtenAt)
     }
 

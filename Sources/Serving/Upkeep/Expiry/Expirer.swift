@@ -1,4 +1,3 @@
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -16,7 +15,7 @@ import TorcStore
 /// Cold entries take two ticks: the store fetches them in one, and they are removed in the next, before they can leave memory again.
 ///
 /// When a `FieldTimer` expires, the expired fields of its hash are removed, about `fieldsMax` in one tick.
-package final class Expirer: ReplicatorAccess {
+package final class Expirer: ServingPart {
     /// At 20 ticks a second, this visits every slot once a second.
     private static let slotsPerTick: Int = Slot.count / 20 + 1
     /// The limits of one tick.
@@ -42,32 +41,11 @@ package final class Expirer: ReplicatorAccess {
     private var fieldsLeft: Int = 0
     /// The entries that this node has removed since it started.
     package private(set) var expiredKeys: UInt64 = 0
-
-    package let replicator: Replicator
-    private let config: ServingConfiguration
-    let runState: RunState
-    private let keyspace: Keyspace
-    private let keyEvents: KeyEvents
-    private let blockedClients: BlockedClients
-    let clearance: Clearance
-    private let collector: GarbageCollector
-    private let flushCollector: FlushCollector
-    private let upkeep: UpkeepAgenda
-    private let slotLocks: SlotLocks
-    let writeSets: WriteSets
-
-    init(
-        _ replicator: Replicator, _ config: ServingConfiguration, _ runState: RunState, _ keyspace: Keyspace,
-        _ keyEvents: KeyEvents, _ blockedClients: BlockedClients, _ clearance: Clearance, _ collector: GarbageCollector,
-        _ flushCollector: FlushCollector, _ upkeep: UpkeepAgenda, _ slotLocks: SlotLocks, _ writeSets: WriteSets
-    ) {
-        (self.replicator, self.config, self.runState, self.keyspace) = (replicator, config, runState, keyspace)
-        (self.keyEvents, self.blockedClients, self.clearance, self.collector) = (keyEvents, blockedClients, clearance, collector)
-        (self.flushCollector, self.upkeep, self.slotLocks, self.writeSets) = (flushCollector, upkeep, slotLocks, writeSets)
-    }
+    /// The slots whose tally `needsUpkeep`.
+    private(set) var needingUpkeep: SlotSet = SlotSet()
 
     func setNeedsUpkeep(_ isNeeded: Bool, in slot: Slot) {
-        if isNeeded { upkeep.needingUpkeep.insert(slot) } else { upkeep.needingUpkeep.remove(slot) }
+        if isNeeded { needingUpkeep.insert(slot) } else { needingUpkeep.remove(slot) }
     }
 
     /// True if no expired entry waits, and none expires in an urgent slot within `span`.
@@ -84,7 +62,7 @@ package final class Expirer: ReplicatorAccess {
         let time: Timestamp = wallTime
         // Most slots need nothing, which is seen without fetching their replicas from memory.
         for slot in round.next(Self.slotsPerTick * intervals, of: slots)
-        where census.expiries.mayHaveExpired(slot, at: time) || upkeep.needingUpkeep.contains(slot) || urgent.contains(slot) {
+        where census.expiries.mayHaveExpired(slot, at: time) || needingUpkeep.contains(slot) || urgent.contains(slot) {
             noteUrgency(in: slot)
             collector.notice(slot)
             slotLocks.noticeLock(in: slot)
@@ -145,9 +123,9 @@ package final class Expirer: ReplicatorAccess {
 
     /// Whether either of the slot's databases is free. A standby leaves expiry to its source, which may yet extend a TTL.
     private func admitsExpiry(in slot: Slot) -> Bool {
-        guard !config.isStandby else { return false }
-        return clearance.admitsUpkeep(of: .zero, in: slot)
-            || Database(in: slot).map { clearance.admitsUpkeep(of: $0, in: slot) } == true
+        guard !admission.isStandby else { return false }
+        return admission.admitsUpkeep(of: .zero, in: slot)
+            || Database(in: slot).map { admission.admitsUpkeep(of: $0, in: slot) } == true
     }
 
     private func noticeExpired(in slot: Slot) {
@@ -175,7 +153,7 @@ package final class Expirer: ReplicatorAccess {
 
     private func remove(_ expiry: Expiry, in slot: Slot) {
         if let database = Database(of: expiry.key, in: slot),
-            !clearance.admitsEviction(of: database, in: slot)
+            !admission.admitsEviction(of: database, in: slot)
         {
             return
         }

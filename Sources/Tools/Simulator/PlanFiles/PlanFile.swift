@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcModel
 
 /// A plan as text. Unlike a seed, it stays the same when the generator changes.

@@ -1,4 +1,3 @@
-import TorcDefects
 import TorcEngine
 import TorcModel
 import TorcReplication

@@ -1,7 +1,6 @@
 import TorcBase
 import TorcCluster
 import TorcCoordination
-import TorcDefects
 import TorcFeed
 import TorcModel
 

@@ -1,6 +1,5 @@
 import TorcBase
 import TorcCoordination
-import TorcInterface
 import TorcModel
 import TorcRedis
 

@@ -1,7 +1,6 @@
 import TorcModel
 import XCTest
 
-@testable import TorcKeyspace
 @testable import TorcServing
 
 final class CursorCacheTests: XCTestCase {

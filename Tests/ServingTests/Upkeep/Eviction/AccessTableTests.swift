@@ -2,7 +2,6 @@ import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcKeyspace
 @testable import TorcServing
 
 final class AccessTableTests: XCTestCase {

@@ -6,7 +6,7 @@ import TorcReplication
 ///
 /// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit. Those of
 /// a parallel commit are published by its coordinator instead.
-package final class KeyEvents: ReplicatorAccess {
+package final class KeyEvents: ServingPart {
     /// The events of a write in the log.
     private struct PendingEvents {
         let replica: Replica
@@ -22,30 +22,22 @@ package final class KeyEvents: ReplicatorAccess {
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     /// True if anybody hears of changes, by events or by invalidations.
-    package var areReported: Bool { notesEvents || changes != nil }
+    var areReported: Bool { notesEvents || changes != nil }
     private var pendingEvents: [PendingEvents] = []
     /// True if committed events are left for the next turn.
-    package private(set) var hasUnpublishedEvents: Bool = false
-    package var areAnyPending: Bool { !pendingEvents.isEmpty }
+    private(set) var hasUnpublishedEvents: Bool = false
+    var areAnyPending: Bool { !pendingEvents.isEmpty }
 
     /// The limit for one write. Its other events, and the shard's later ones, follow in the next turns.
     private static let eventsPerTurnMax: Int = 1_024
 
-    package let replicator: Replicator
-    package let keyspace: Keyspace
-    package let watchHistory: WatchHistory
-
-    package init(_ replicator: Replicator, _ keyspace: Keyspace, _ watchHistory: WatchHistory) {
-        (self.replicator, self.keyspace, self.watchHistory) = (replicator, keyspace, watchHistory)
-    }
-
-    package func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
+    func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
         guard let events, !events.isEmpty else { return }
         pendingEvents.append(PendingEvents(replica: replica, version: version, events: events[...]))
     }
 
     /// The events of a plain SET that is about to run.
-    package func eventsOfSet(_ key: UnsafeRawBufferPointer, in slot: Slot) -> [NameEvent] {
+    func eventsOfSet(_ key: UnsafeRawBufferPointer, in slot: Slot) -> [NameEvent] {
         let name: [UInt8] = Array(key)
         let old: Entry? = keyspace.latestEntryOrExpired(name, in: slot).flatMap {
             keyspace.isHiddenInLog(name, $0, in: slot) ? nil : $0
@@ -55,7 +47,7 @@ package final class KeyEvents: ReplicatorAccess {
         return kinds.map { NameEvent(kind: $0, name: name, slot: slot) }
     }
 
-    package func publish() {
+    func publish() {
         let all = pendingEvents
         var cutShort: ShardSet = ShardSet()
         pendingEvents = []
@@ -85,7 +77,7 @@ package final class KeyEvents: ReplicatorAccess {
         onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
     }
 
-    package func discardEvents(of replica: Replica) {
+    func discardEvents(of replica: Replica) {
         pendingEvents.removeAll { $0.replica === replica && $0.version > replica.log.position }
     }
 }

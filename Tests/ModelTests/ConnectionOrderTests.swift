@@ -1,7 +1,6 @@
 import TorcBase
 import XCTest
 
-@testable import TorcInterface
 @testable import TorcModel
 
 final class ConnectionOrderTests: XCTestCase {
