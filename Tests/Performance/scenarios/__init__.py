@@ -51,6 +51,7 @@ SCENARIOS: dict[str, Local | Delegated] = {
     'sentinel': Delegated('failover pauses of Sentinel clients', 'sentinel_clients.measure', '-runs 1',
                           setup='clients test_sentinel_clients'),
     'swap': Local('MOVE and SWAPDB', 'swap'),
+    'workers': Local('jobs a second from producers to blocked workers, beside Redis (2 minutes)', 'workers', setup='redis'),
 }
 
 
