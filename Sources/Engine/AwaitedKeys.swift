@@ -6,11 +6,12 @@ package protocol AwaitedKeys: AnyObject {
     var areAnyPromised: Bool { get }
 
     /// Whether a command may use the key now. If not, it runs again once the key's blocked clients have been served.
-    /// - Parameter isHarmless: is asked if the key is promised.
+    /// - Parameter isHarmless: is asked if the key is promised, and additions may pass.
     func admits(_ key: UnsafeRawBufferPointer, in database: Database, isHarmless: (KeyPromise) -> Bool) -> Bool
 
-    /// Whether a flush or swap of databases may run now.
-    func admitsFlush() -> Bool
+    /// Whether a command that lists, counts, flushes or swaps a database may run now.
+    /// - Parameter database: nil stands for all.
+    func admitsAllKeys(of database: Database?) -> Bool
 
     /// A command has written a key in a way that may serve a blocked client.
     func noteAddition(to key: UnsafeRawBufferPointer, in database: Database)
@@ -25,8 +26,11 @@ package struct KeyPromise {
     package let popsBack: Bool
     /// The commands that have come before them since the promise began, including the one that asks.
     package let additionCount: Int
+    /// Whether any of them has been blocked since before the key became busy.
+    package let hasEarlierWaiters: Bool
 
-    package init(popsFront: Bool, popsBack: Bool, additionCount: Int) {
+    package init(popsFront: Bool, popsBack: Bool, additionCount: Int, hasEarlierWaiters: Bool) {
         (self.popsFront, self.popsBack, self.additionCount) = (popsFront, popsBack, additionCount)
+        self.hasEarlierWaiters = hasEarlierWaiters
     }
 }

@@ -9,10 +9,7 @@ extension ProcedureRun {
 
     func carryOut(_ words: Words, _ info: CommandInfo) throws(RedisFault) {
         context.words = words
-        if let awaitedKeys, awaitedKeys.areAnyPromised, info.replacesDatabases, !awaitedKeys.admitsFlush() {
-            awaitWaiters()
-            throw RedisFault(.interrupted)
-        }
+        if let awaitedKeys, !info.kind.isData || info.replacesDatabases { try giveWayInDatabases(to: awaitedKeys, info) }
         switch info.kind {
         case .data: try handle(info)
         case .node(let kind) where kind.isOfDatabase: try carryOut(onKeyspace: kind, RESPCommand(words))

@@ -22,6 +22,16 @@ extension ProcedureRun {
         if info.addsData || info.name.hasPrefix("rename") { forEachKey(info) { awaited.noteAddition(to: $0, in: database) } }
     }
 
+    /// The same for a command that covers whole databases.
+    @inline(never)
+    func giveWayInDatabases(to awaited: any AwaitedKeys, _ info: CommandInfo) throws(RedisFault) {
+        let coversOwn: Bool = if case .node(let kind) = info.kind { kind.isOfDatabase } else { false }
+        guard coversOwn || info.replacesDatabases, awaited.areAnyPromised, !awaited.admitsAllKeys(of: coversOwn ? database : nil)
+        else { return }
+        awaitWaiters()
+        throw RedisFault(.interrupted)
+    }
+
     private func forEachKey(_ info: CommandInfo, _ body: (UnsafeRawBufferPointer) -> Void) {
         guard !info.hasOneKey else { return body(context.words[1]) }
         for key in info.keys(of: context.command) { key.withUnsafeBytes(body) }

@@ -183,9 +183,9 @@ final class ProcedureRun {
             // A cross-slot transaction may share its draft with those of other clients.
             guard hasRoom && (wasQuick || view?.isTurnLong != true) || index == 0 && draft.scope == .allSlots else { break }
             context.pieces.bytesMax =
-                procedure.manner == .woken || draft.scope == .allSlots
+                procedure.wokenWaiter != nil || draft.scope == .allSlots
                 ? .max : view?.isOfCopy == true ? Self.copyReplyBytesMax : runner.pieceBytes
-            context.attempt = procedure.manner == .woken ? .again : .first
+            context.attempt = procedure.wokenWaiter != nil ? .again : .first
             draft.settle()
             let start = (draft: draft.mark(), reply: reply.bytes.count)
             share = TimeShare()

@@ -84,7 +84,12 @@ extension ShardService: ReplicationDelegate {
     package var ticketCount: UInt64 { reservations.ticketCount }
     package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
     package func onFailover() { if keyEvents.notesEvents { keyEvents.onEventsLost() } }
-    package func onNewEpoch(of replica: Replica) { admission.resume(replica) }
+
+    package func onNewEpoch(of replica: Replica) {
+        blockedClients.onNewEpoch(of: replica)
+        admission.resume(replica)
+    }
+
     package func onFollow(_ replica: Replica) { if memory.notesAccesses { accesses.noteFollowing(replica) } }
 
     package func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {

@@ -1,5 +1,6 @@
 """Commands that wait, and replies that come in pieces, with clients at all nodes of a ring."""
 import contextlib
+import functools
 import itertools
 import re
 import select
@@ -24,7 +25,6 @@ COMMANDS = [
     (GROUP, READ_GROUP, 'XADD a 2-1 f v'),
 ]
 # What is there, who waits in which order, and what is done then. All are served in the end.
-# In Torc an addition behind a waiter's element may overtake the waiter, so each | waits until one more of them has its reply.
 STORIES = [
     ('', 'BLPOP a 0; BRPOP a 0; BLMOVE a b LEFT LEFT 0; BLMPOP 0 1 a LEFT COUNT 2; BLPOP a 0; BLPOP c a 0', 'RPUSH a 1 2 3 4 5 6 7 8'),
     ('', 'BLPOP a 0; BLPOP a 0; BLPOP a 0; BLPOP a 0', 'LPUSH a 1; LPUSH a 2; LPUSH a 3; LPUSH a 4'),
@@ -33,7 +33,7 @@ STORIES = [
     ('', 'BLPOP c 0; BLMOVE b c LEFT LEFT 0; BLMOVE a b LEFT LEFT 0', 'RPUSH a 1'),
     ('', 'BRPOPLPUSH a a 0; BRPOPLPUSH a a 0', 'RPUSH a 1 2 3'),
     ('SET b text', 'BRPOPLPUSH a b 0; BLPOP a 0', 'RPUSH a 1'),
-    ('', 'BZPOPMIN a 0; BLPOP a 0', 'SET a text; DEL a; RPUSH a 1 | ZADD a 1 x'),
+    ('', 'BZPOPMIN a 0; BLPOP a 0', 'SET a text; DEL a; RPUSH a 1; ZADD a 1 x'),
     ('RPUSH b 1 2', 'BLPOP a 0', 'RENAME b a'),
     ('RPUSH b 1 2', 'BLPOP a 0', 'COPY b a'),
     ('RPUSH b 2 1', 'BLPOP a 0', 'SORT b STORE a'),
@@ -42,14 +42,14 @@ STORIES = [
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; DEL a; EXEC; RPUSH a 2'),
     ('', 'BLPOP a 0', '''EVAL "redis.call('LPUSH', KEYS[1], 1) return redis.call('LPUSH', KEYS[1], 2)" 1 a'''),
     ('', 'BLPOP a 0', 'FLUSHDB; RPUSH a 1'),
-    ('', 'XREAD BLOCK 0 STREAMS a 5; XREAD BLOCK 0 STREAMS a $; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v || XADD a 6-1 f v'),
-    (GROUP, f'{READ_GROUP}; {READ_GROUP}; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v || XADD a 2-1 f v | XPENDING a g'),
+    ('', 'XREAD BLOCK 0 STREAMS a 5; XREAD BLOCK 0 STREAMS a $; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 6-1 f v'),
+    (GROUP, f'{READ_GROUP}; {READ_GROUP}; XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 2-1 f v; XPENDING a g'),
     (f'XADD a 1-1 f v; {GROUP}', READ_GROUP, 'XGROUP DESTROY a g'),
     (GROUP, READ_GROUP, 'DEL a'),
     (GROUP, READ_GROUP, 'SET a text'),
-    # Nothing else overtakes a waiter, whether the pipeline goes as single commands or as a series.
+    # Nothing overtakes a waiter, whether the pipeline goes as single commands or as a series.
     *(('', 'BLPOP a 0', f'RPUSH a 1; {then}{padding}') for padding in ('', '; EXISTS b' * 10) for then in (
-        'LLEN a', 'LPOP a', 'DEL b a', 'FLUSHDB', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
+        'LLEN a', 'LPOP a', 'DEL b a', 'FLUSHDB', 'DBSIZE', 'KEYS *', 'RANDOMKEY', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
         '''EVAL "return redis.call('RPOP', KEYS[1])" 1 a''')),
     ('', 'BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0; BRPOP a 0', '; '.join(f'LPUSH a {job}; LTRIM a 0 0' for job in range(6))),
     # Nor does an addition that would change which element a waiter gets.
@@ -61,6 +61,15 @@ STORIES = [
         *((pop, 'ZADD a 2 x; ZADD a 3 y 1 z') for pop in ('BZPOPMIN a 0', 'BZMPOP 0 1 a MIN', 'BZPOPMAX a 0')),
         ('BZPOPMIN a 0', 'ZADD a 1 y; ZADD a 1 x'), ('BZPOPMIN a 0', 'ZADD a 1 x; ZADD a 5 x'),
         ('BZPOPMAX a 0', 'ZADD a 1 x; ZADD a INCR 1 x'))),
+    # Nor does an addition behind its element.
+    *(('', waiting, then + padding) for padding in ('', '; EXISTS b' * 10) for waiting, then in (
+        ('BLPOP a 0; BLPOP a 0', 'RPUSH a 1; RPUSH a 2; RPUSH a 3; RPUSH a 4'),
+        ('BLMPOP 0 1 a LEFT COUNT 5', 'RPUSH a 1; RPUSH a 2'),
+        ('BZMPOP 0 1 a MIN COUNT 5', 'ZADD a 1 x; ZADD a 2 y'),
+        ('BZPOPMIN a 0; BZPOPMIN a 0; BZPOPMIN a 0', 'ZADD a 0 x; ZADD a 0 x; ZADD a 0 x'),
+        ('XREAD BLOCK 0 STREAMS a $', 'XADD a 1-1 f v; XADD a 2-1 f v'))),
+    ('', '; '.join(['BLPOP a 0'] * 50), '; '.join(f'RPUSH a {job}' for job in range(52))),
+    ('', '; '.join(['BZPOPMIN a 0'] * 100), '; '.join(['ZADD a 0 x'] * 100)),
     ('', 'BZPOPMIN a 0; BZPOPMIN a 0', 'ZADD a 1 x; ZADD a 2 y; ZADD a 3 z; ZADD a 0 w'),
     ('', 'BLPOP a 0', 'MULTI; RPUSH a 1; EXEC; MULTI; DEL a; EXEC'),
     ('', 'BLPOP b 0', 'RPUSH a 1; LMOVE a b LEFT LEFT; DEL b'),
@@ -68,6 +77,10 @@ STORIES = [
     ('', 'XREAD BLOCK 0 STREAMS a $', 'XADD a MAXLEN 1 1-1 f v; XADD a MAXLEN 1 2-1 f v'),
     (GROUP, READ_GROUP, 'XADD a 1-1 f v; XDEL a 1-1'),
 ]
+# Nor does a command on another of its keys, if they are in one shard.
+OTHER_KEYS = [('', waiting, then + padding) for padding in ('', '; EXISTS c' * 10) for waiting, then in (
+    ('BLPOP a b 0', 'RPUSH b 1; RPUSH a 2'),
+    *(('BLMOVE a b LEFT LEFT 0', f'RPUSH a 1; {then}') for then in ('LLEN b', 'LPUSH b 2', 'DEL b', 'SET b text')))]
 LEFT = '; '.join(f'LRANGE {key} 0 -1; ZRANGE {key} 0 -1 WITHSCORES' for key in 'abc')
 
 
@@ -120,25 +133,32 @@ class Scene(contextlib.ExitStack):
         return client
 
 
+@functools.cache
+def default_ring(count):
+    if not targets.is_torc(): return targets.addresses()
+    return [node.address for node in Ring(settings.binaries, count, '-fsync', 'always', storage='rocksdb').nodes]
+
+
 class BesideRedis(unittest.TestCase):
+    """In database 0 of three nodes on disk."""
     maxDiff = None
+    database = 0
+
+    def addresses(self): return default_ring(3)
 
     def compare(self, name, play):
         """With the first client at each node."""
         with self.subTest(name):
             for first, protocol in enumerate((2, 3, 2)):
-                with Scene(targets.addresses(), first, protocol) as ours, Scene([targets.oracle().address], 0, protocol) as theirs:
+                with (Scene(self.addresses(), first, protocol, self.database) as ours,
+                      Scene([targets.oracle().address], 0, protocol, self.database) as theirs):
                     self.assertEqual(play(ours) + ours.run(LEFT), play(theirs) + theirs.run(LEFT))
 
     def tell(self, before, waiting, then):
         def play(scene):
             scene.run(before)
             waiters = [scene.waiter(command) for command in waiting.split(';')]
-            said = []
-            for served, part in enumerate(then.split('|')):
-                until(lambda: scene.blocked() <= len(waiters) - served, 20, f'{served} are served')
-                said += scene.run(part)
-            return said + [waiter.reply() for waiter in waiters]
+            return scene.run(then) + [waiter.reply() for waiter in waiters]
         self.compare(f'{waiting} <- {then}', play)
 
     def test_each_command_is_served(self):
@@ -147,8 +167,11 @@ class BesideRedis(unittest.TestCase):
     def test_waiters_are_served_in_the_same_order_and_by_the_same_writes(self):
         for story in STORIES: self.tell(*story)
 
+    def test_other_keys_of_a_waiter_wait_for_it(self):
+        for story in OTHER_KEYS: self.tell(*story)
+
     def test_each_large_element_goes_to_the_first_of_many_waiters(self):
-        with Scene(targets.addresses()) as scene:
+        with Scene(self.addresses(), database=self.database) as scene:
             waiters, pusher = [scene.waiter('BLPOP a 0') for _ in range(16)], scene.client()
             for number, waiter in enumerate(waiters[:6]):
                 element = b'%d' % number + bytes(5 << 20)
@@ -185,6 +208,33 @@ class BesideRedis(unittest.TestCase):
             return flags + said + scene.run(serving)
         for ending in ('CLIENT UNBLOCK {}', 'CLIENT UNBLOCK {} ERROR', 'CLIENT KILL ID {}'):
             for before, command, serving in COMMANDS[::3]: self.compare(f'{command} <- {ending}', play)
+
+
+class InSplitRing(BesideRedis):
+    def addresses(self): return default_ring(5)
+
+    def test_other_keys_of_a_waiter_wait_for_it(self):
+        self.database = DATABASE
+        super().test_other_keys_of_a_waiter_wait_for_it()
+
+
+@unittest.skipUnless(targets.is_torc(), 'about a ring')
+class WhileTheRingGrows(unittest.TestCase):
+    def test_each_job_of_a_capped_list_reaches_its_worker(self):
+        ring = self.enterContext(contextlib.closing(Ring(settings.binaries, 3, '-fsync', 'always', storage='rocksdb')))
+        scene = self.enterContext(Scene([node.address for node in ring.nodes], database=0))
+        keys, workers = [f'jobs{number}' for number in range(12)], [scene.client() for _ in range(12)]
+        for _ in range(2):
+            ring.add()
+            is_last = False
+            while not is_last:
+                is_last = ring.nodes[-1].is_ready() and ring.settled()
+                for key, worker in zip(keys, workers, strict=True): worker.send(f'BLPOP {key} 5')
+                scene.await_blocked(len(keys))
+                # Its node has registered the waiter before this write.
+                for key, worker in zip(keys, workers, strict=True): scene.watchers[worker.address].run(f'DEL {{{key}}}nothing')
+                for key in keys: scene.run(f'RPUSH {key} job; LTRIM {key} 1 0')
+                self.assertEqual([worker.reply() for worker in workers], [encode([key.encode(), b'job']) for key in keys])
 
 
 class Waiters(unittest.TestCase):
@@ -230,6 +280,16 @@ class Waiters(unittest.TestCase):
             scene.await_blocked(1)
             scene.run('RPUSH a 1 2 3')
             self.assertEqual([staying.reply(), *scene.run('LRANGE a 0 -1')], [encode([b'a', b'1']), encode([b'2', b'3'])])
+
+    def test_a_long_pipeline_to_many_idle_queues_gets_no_error(self):
+        keys = [f'jobs{number // 10}' for number in range(5_000)]
+        with Scene(default_ring(3), database=0) as scene:
+            workers = [scene.client() for _ in keys]
+            for key, worker in zip(keys, workers, strict=True): worker.send(f'BLPOP {key} 0')
+            scene.await_blocked(len(keys))
+            replies = scene.run('; '.join(f'MULTI; RPUSH {key} job; EXEC' for key in keys))
+            self.assertEqual([reply for reply in replies if reply.startswith(b'-')], [])
+            self.assertEqual([worker.reply() for worker in workers], [encode([key.encode(), b'job']) for key in keys])
 
     @unittest.skipUnless(targets.is_torc(), 'about a ring')
     def test_each_of_thousands_gets_its_own(self):

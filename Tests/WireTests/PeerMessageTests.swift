@@ -107,7 +107,8 @@ final class PeerMessageTests: XCTestCase {
             .channels(.publishesAfterCommits(true)), .channels(.mark(5)), .channels(.heard(5)), .waiter(.leave(1)),
             .waiter(.wake(2)), .withdraw([3, 1 << 40]), .withdrawalQuery, .withdrawalsSent,
             .sentAt(Instant(microseconds: 1 << 50)),
-            .waiter(.wait(3, in: Slot(key: [1]), since: .zero, [Wait.Line(name: [1], purpose: [2])], toTry: .inquiry())),
+            .waiter(.wait(.init(3, in: Slot(key: [1]), since: .zero, [Wait.Line(name: [1], purpose: [2])], toTry: .inquiry()))),
+            .waiter(.inherit(.init(4, in: Slot(key: [2]), since: .zero, [], toTry: .inquiry()), of: member.node)),
             .repairQuery(number: 4),
             .repairReport(
                 number: 4,

@@ -3,8 +3,8 @@ import TorcModel
 import TorcRedis
 
 extension Context {
-    /// Whether the command only adds elements behind those that blocked clients are about to get. Such a command need not wait for them.
-    /// If it did, a pipeline to idle workers would need a commit for each job.
+    /// Whether the command only adds elements behind those that blocked clients are about to get. On a busy key such a command does not
+    /// wait for them, or a pipeline to idle workers would need a commit for each job.
     package func addsBehind(_ promise: KeyPromise, _ info: CommandInfo) -> Bool {
         switch info.name {
         case "lpush", "lpushx": !promise.popsFront

@@ -45,6 +45,7 @@ extension SortedSetCommands {
     }
 
     /// Whether a ZADD changes no score, and puts its new members at the end from which no blocked client pops.
+    /// A member that is there already would be new to the next waiter, so repeating it is harmless only to those that have just blocked.
     static func addsBehind(_ promise: KeyPromise, _ context: Context) throws(RedisFault) -> Bool {
         let options: AddOptions = try AddOptions(context, increments: false)
         guard let set = try SortedSet(at: context.peek(context[1]), in: context) else { return true }
@@ -52,6 +53,7 @@ extension SortedSetCommands {
         for index in stride(from: options.first, to: context.count, by: 2) {
             try context.spend()
             let (member, old): (Bytes, Double?) = (context[index + 1], try set.score(of: context[index + 1]))
+            guard old == nil || !promise.hasEarlierWaiters else { return false }
             guard let score = try options.score(context.double(index), over: old), score != old else { continue }
             let rank: Int = try set.byScore.rank(of: set.key(score, member))
             guard old == nil, !promise.popsFront || rank == count, !promise.popsBack || rank == 0 else { return false }

@@ -18,6 +18,8 @@ final class Continuation {
         /// Orders the waiter in its queues.
         let since: Version
         var registration: Registration?
+        /// A leader that has woken it without a registration.
+        var heir: NodeID?
 
         init(in slot: Slot, number: UInt64, since: Version) { (self.slot, self.number, self.since) = (slot, number, since) }
     }

@@ -38,8 +38,12 @@ final class Continuations: CoordinatorPart {
         return !buckets.isEmpty && stride(from: nextBucket, through: last, by: 1).contains { buckets[$0] != nil }
     }
 
-    /// A leader or a link has changed.
-    func onRoutesChanged() { mayBeMisplaced = true }
+    func onLinkChanged() { mayBeMisplaced = true }
+
+    /// Queues the waiters of these slots again at once, so that they are ahead of the pushes that are being resent.
+    func onReconfigured(_ slots: SlotSet) {
+        if !items.isEmpty { registerAgain { $0.waiters.contains { slots.contains($0.slot) } } }
+    }
 
     /// Answers the client, unless the reply says to block or to fetch another piece.
     func onOutcome(
@@ -61,7 +65,7 @@ final class Continuations: CoordinatorPart {
         }
         switch next {
         case .wait(let wait):
-            (item.procedure.commands, item.procedure.manner, item.queues) = ([wait.command], .woken, wait.lines)
+            (item.procedure.commands, item.procedure.manner, item.queues) = ([wait.command], .woken(token), wait.lines)
             if item.isCancelled { endWaiting(token) } else { register(item, afterAttempt: true) }
         case .rest(let rest):
             let piece = outcome.resp ?? []
@@ -118,7 +122,10 @@ final class Continuations: CoordinatorPart {
             buckets[bucket]?.remove(item.token)
             if buckets[bucket]?.isEmpty == true { buckets[bucket] = nil }
         }
-        item.waiters.forEach(withdraw)
+        for waiter in item.waiters {
+            withdraw(waiter)
+            if let heir = waiter.heir { replicator.send(.waiter(.leave(waiter.number)), to: heir) }
+        }
         replies.complete(item.token, with: outcome, servedBy: node)
     }
 
@@ -126,18 +133,15 @@ final class Continuations: CoordinatorPart {
     func sendDue() {
         for _ in 0..<min(woken.count, Self.sendsPerTurnMax) {
             guard let item = woken.popFirst() else { break }
-            // A cross-slot attempt takes several steps, so the command stays in its wait queues until the attempt ends.
-            if item.procedure.spansSlots, !item.isCancelled {
-                send(item)
+            guard !item.isCancelled else {
+                endWithNull(item)
                 continue
             }
-            // Leave the queues only after sending the attempt. Otherwise the next waiter could be woken and overtake it.
-            let registrations: [Continuation.Registration?] = item.waiters.map { $0.registration.take() }
-            if item.isCancelled { endWithNull(item) } else { send(item) }
-            for case (let waiter, let registration?) in zip(item.waiters, registrations)
-            where registration.node != waiter.registration?.node {
-                replicator.send(.waiter(.leave(waiter.number)), to: registration.node)
+            // The woken waiter keeps its promise until the attempt has run. A cross-slot attempt takes several steps, so all its waiters do.
+            for waiter in item.waiters where !item.procedure.spansSlots && waiter.number != item.procedure.wokenWaiter {
+                withdraw(waiter)
             }
+            send(item)
         }
         if let item = unfinished.popFirst() { send(item) }
     }
@@ -175,8 +179,18 @@ final class Continuations: CoordinatorPart {
         end(item, with: Outcome(reply: item.procedure.version.nullArray.withUTF8Buffer { Array($0) }), replicator.me.node)
     }
 
-    fileprivate func onWake(_ number: UInt64) {
-        guard let item = items[tokens[number] ?? number], item.queues != nil else { return }
+    /// A leader may have inherited the waiter, so it has to be told when that has ended.
+    fileprivate func onWake(_ number: UInt64, from leader: NodeID) {
+        guard let item = items[tokens[number] ?? number] else { return replicator.send(.waiter(.leave(number)), to: leader) }
+        if let waiter = item.waiters.first(where: { $0.number == number }), waiter.registration?.node != leader {
+            waiter.heir = leader
+        }
+        wake(item, by: number)
+    }
+
+    private func wake(_ item: Continuation, by number: UInt64) {
+        guard item.queues != nil else { return }
+        item.procedure.manner = .woken(number)
         (item.queues, item.cutOffSince) = (nil, nil)
         woken.append(item)
     }
@@ -199,12 +213,12 @@ final class Continuations: CoordinatorPart {
             guard case let registration = currentRegistration(for: waiter.slot),
                 registration != waiter.registration || afterAttempt
             else { continue }
-            if registration != waiter.registration { withdraw(waiter) }
+            if registration?.node != waiter.registration?.node { withdraw(waiter) }
             waiter.registration = registration
             guard let registration else { continue }
             let own: [Wait.Line] = item.waiters.count == 1 ? queues : queues.filter { Slot(key: $0.name) == waiter.slot }
             replicator.send(
-                .waiter(.wait(waiter.number, in: waiter.slot, since: waiter.since, own, toTry: item.procedure)),
+                .waiter(.wait(.init(waiter.number, in: waiter.slot, since: waiter.since, own, toTry: item.procedure))),
                 to: registration.node)
         }
         guard item.waiters.contains(where: { $0.registration == nil || !reachesMajority(of: $0.slot) }) else {
@@ -217,7 +231,7 @@ final class Continuations: CoordinatorPart {
         let since = item.cutOffSince ?? replicator.now
         item.cutOffSince = since
         // The attempt will fail, and so give the client the reason.
-        if replicator.now.since(since) > replicator.settings.requestTimeout { onWake(item.token) }
+        if replicator.now.since(since) > replicator.settings.requestTimeout { wake(item, by: item.token) }
     }
 
     private func withdraw(_ waiter: Continuation.Waiter) {
@@ -241,11 +255,14 @@ final class Continuations: CoordinatorPart {
         if !abandoned.isEmpty {
             abandoned = abandoned.filter { now.since($1) < replicator.settings.requestTimeout * 2 }
         }
-        guard mayBeMisplaced, !replicator.has(.leaveWaitersBehind) else { return }
-        mayBeMisplaced = false
-        let misplaced = items.values.filter {
-            $0.queues != nil && ($0.cutOffSince != nil || $0.waiters.contains(where: isMisplaced))
+        if exchange(&mayBeMisplaced, with: false) {
+            registerAgain { $0.cutOffSince != nil || $0.waiters.contains(where: isMisplaced) }
         }
+    }
+
+    private func registerAgain(where isAffected: (Continuation) -> Bool) {
+        guard !replicator.has(.leaveWaitersBehind) else { return }
+        let misplaced: [Continuation] = items.values.filter { $0.queues != nil && isAffected($0) }
         func rank(_ item: Continuation) -> (Version, UInt64) { (item.waiters.first?.since ?? .zero, item.token) }
         for item in misplaced.sorted(by: { rank($0) < rank($1) }) { register(item) }
     }
@@ -259,8 +276,8 @@ extension Coordinator {
     /// True if the command is blocked and has no attempt in flight.
     package func isWaiting(_ token: UInt64) -> Bool { continuations.items[token]?.queues != nil }
     /// True if the command's first attempt found nothing. Another may be in flight.
-    package func hasBlocked(_ token: UInt64) -> Bool { continuations.items[token]?.procedure.manner == .woken }
-    package func onWake(_ number: UInt64) { continuations.onWake(number) }
+    package func hasBlocked(_ token: UInt64) -> Bool { continuations.items[token]?.procedure.wokenWaiter != nil }
+    package func onWake(_ number: UInt64, from leader: NodeID) { continuations.onWake(number, from: leader) }
 }
 
 extension Outcome {

@@ -389,7 +389,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         if isOneShard != service.isOneShard { followShape() }
         let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
         routes.remove(changed)
-        continuations.onRoutesChanged()
+        continuations.onReconfigured(changed)
         resend(inFlight.numbers { changed.contains($0.slot) })
     }
 
@@ -416,14 +416,14 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
     package func onSessionOpened(with node: NodeID) {
         buffers[node]?.requests = nil
         routes.removeAll()
-        continuations.onRoutesChanged()
+        continuations.onLinkChanged()
         resend(inFlight.waiting())
     }
 
     package func onSessionClosed(with node: NodeID) {
         buffers[node]?.requests = nil
         routes.removeAll()
-        continuations.onRoutesChanged()
+        continuations.onLinkChanged()
         let numbers = inFlight.numbers { $0.target == node }
         for number in numbers {
             inFlight[number]?.noteLoss(replicator.settings)

@@ -200,6 +200,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveWaitersBehind = "leave-waiters-behind"
     /// Commands on a key do not wait for the blocked clients that have been woken for it.
     case overtakeWaiters = "overtake-waiters"
+    /// A leader does not pass its waiters to its successor.
+    case keepWaitersAtTransfer = "keep-waiters-at-transfer"
     /// Progress of later requests keeps an older one from timing out.
     case waitBehindLaterRequests = "wait-behind-later-requests"
 

@@ -8,8 +8,8 @@ package struct Procedure: Equatable, Sendable {
         /// Each command stands alone. The only one may wait, or be answered in pieces. Of several only the first ones may be run, or
         /// none: those that have a reply.
         case alone
-        /// A blocking command that has waited.
-        case woken
+        /// A blocking command that has waited, with the number of the waiter that was woken.
+        case woken(UInt64)
         /// More of a long reply.
         case piece(ProcedureReply.Rest)
     }
@@ -76,6 +76,7 @@ package struct Procedure: Equatable, Sendable {
         Procedure([], in: database, version, isWrite: isWrite)
     }
 
+    package var wokenWaiter: UInt64? { if case .woken(let number) = manner { number } else { nil } }
     package var isInquiry: Bool { commands.isEmpty }
 
     package func isOf(_ slot: Slot) -> Bool { database.slot ?? slot == slot && expectations.allSatisfy { $0.isOf(slot) } }
@@ -109,7 +110,9 @@ extension Procedure: WireFormat {
         switch manner {
         case .whole: writer.write(UInt8(0))
         case .alone: writer.write(UInt8(1))
-        case .woken: writer.write(UInt8(2))
+        case .woken(let number):
+            writer.write(UInt8(2))
+            writer.write(number)
         case .piece(let rest):
             writer.write(UInt8(3))
             writer.write(rest)
@@ -134,7 +137,7 @@ extension Procedure: WireFormat {
         switch try reader.readUInt8() {
         case 0: manner = .whole
         case 1: manner = .alone
-        case 2: manner = .woken
+        case 2: manner = .woken(try reader.readUInt64())
         case 3: manner = .piece(try reader.read())
         default: throw .invalid("procedure")
         }

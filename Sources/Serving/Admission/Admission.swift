@@ -95,7 +95,9 @@ package final class Admission: ServingPart {
             found.subtract(.waiters)
         }
         if marksCut, backupCuts.hasUnresolvedLocks(replica) || !replicator.hasRoom(replica) { return .waitForTurn }
-        if case .promise(let queues) = awaited, queues.isPromised, queues.holdsRequests, !request.operation.isStep {
+        if case .promise(let queues) = awaited, queues.holdsRequests,
+            request.operation.isStep ? queues.awakeCount > 0 : queues.isPromised
+        {
             return .waitForTurn
         }
         if hasPartialLocks(replica, found) || request.operation.isStep {
@@ -159,7 +161,7 @@ package final class Admission: ServingPart {
         let replica: Replica = replica(request.slot)
         switch decide(request, from: origin, replica, since: since, awaited: awaited) {
         case .run(let leadership):
-            if case .promise = awaited { blockedClients.promises.isRetrying = true }
+            if let since { blockedClients.promises.beginRetry(since: since, awaited: awaited) }
             if blockedClients.areAnyPromised, let queues = blockedClients.promises.obstacle(to: request) {
                 executor.noteAwaited(.promise(queues))
             } else if request.operation.isWrite {
@@ -167,15 +169,18 @@ package final class Admission: ServingPart {
             } else {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
             }
-            if case .promise = awaited { blockedClients.promises.isRetrying = false }
+            if since != nil { blockedClients.promises.endRetry() }
+            guard let needed = executor.takeAwaited() else {
+                if let number = request.wokenWaiter { blockedClients.onAttempt(of: number, from: origin) }
+                return
+            }
             // It has come upon a lock, and has done nothing.
-            guard let needed = executor.takeAwaited() else { return }
             if case .keys = needed { reservations.noteWait(in: request.slot) }
             if case .promise(let queues) = needed {
                 // Most writes to an awaited key serve nobody, and then nothing has to wait.
                 if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
                 guard queues.isPromised else { return dispatch(request, from: origin, since: since, isAttempt: isAttempt) }
-                queues.holdsRequests = true
+                queues.heldSince = min(queues.heldSince ?? now, since ?? now)
             }
             noteBlocked(replica)
             hold(request, from: origin, replica, since: since, awaited: needed)

@@ -17,9 +17,8 @@ struct HeldRequest {
 
 extension ForwardedRequest {
     /// Its connection has no earlier request open, and the requests that waited for it must not overtake it.
-    var isOfWokenClient: Bool {
-        if case .procedure(let procedure) = operation { procedure.manner == .woken } else { false }
-    }
+    var isOfWokenClient: Bool { wokenWaiter != nil }
+    var wokenWaiter: UInt64? { if case .procedure(let procedure) = operation { procedure.wokenWaiter } else { nil } }
 }
 
 /// What a procedure has come upon while it ran, and found locked or promised.

@@ -139,5 +139,5 @@ package protocol LocalCoordinator: AnyObject {
     func onResponses(_ run: ResponseRun, from node: NodeID)
     func onEnd(of group: ReadGroup, _ end: ReadGroup.End)
     /// The blocking command with that number could be served now.
-    func onWake(_ number: UInt64)
+    func onWake(_ number: UInt64, from leader: NodeID)
 }

@@ -149,7 +149,7 @@ final class CrossSlotDriver {
         fetch.names = Array(whole.names.dropFirst(done).prefix(Self.namesPerFetchMax))
         (fetch.isShared, fetch.locksSlot) = (!requests.contains { $0.operation.isWrite }, stagedSlots.contains(slot))
         (fetch.runsScript, fetch.wantsUses) = (runsScript, service.memory.notesAccesses)
-        fetch.isOfWokenClient = requests.contains { $0.procedure?.manner == .woken }
+        fetch.isOfWokenClient = requests.contains { $0.procedure?.wokenWaiter != nil }
         steps.add(.crossSlot(.fetch(fetch)), to: slot, bytes: bytes) { [self, fetch] outcome in
             guard case .answer(.fetched(let answer)) = outcome else { return failure.note(outcome, of: steps) }
             if !locks.note(answer, to: fetch, from: slot) { failure.note(.refused(.interrupted), of: steps) }

@@ -24,6 +24,10 @@ package final class BlockedClients: ServingPart {
     private var due: [KeyQueues] = []
     /// Due keys that could not be checked, because the shard was not free or the turn was too long.
     private var deferred: [KeyQueues] = []
+    /// Waiters from earlier leaders, which end unless their coordinators register them in time.
+    private var inherited: Deque<(waiter: Waiter, at: Instant)> = Deque()
+    /// Busy keys that have been without waiters since the last tick.
+    private var retiring: [KeyQueues] = []
     /// In order of waking. Some of these waiters have left since.
     private var woken = Deque<(waiter: Waiter, at: Instant)>()
 
@@ -45,10 +49,24 @@ package final class BlockedClients: ServingPart {
     }
 
     /// The promised key that is likely to be served last.
-    var latestPromised: KeyQueues? {
-        if let queues = (deferred + due).last(where: \.isPromised) { return queues }
-        let awake: Waiter? = (0..<woken.count).lazy.map { self.woken[$0].waiter }.last { waiters[$0.id] === $0 }
-        return awake.flatMap { waiter in waiter.queues.first.flatMap { queues(named: $0.name, in: waiter.slot) } }
+    /// - Parameter database: nil stands for all.
+    func latestPromised(in database: Database?) -> KeyQueues? {
+        func counts(_ queues: KeyQueues) -> Bool { queues.isPromised && (database == nil || queues.database == database) }
+        return due.last(where: counts) ?? deferred.last(where: counts)
+            ?? latestAwake { database == nil || $0.procedure.database == database }
+    }
+
+    /// A key of the matching waiter that was woken last.
+    func latestAwake(where matches: (Waiter) -> Bool) -> KeyQueues? {
+        for index in (0..<woken.count).reversed() {
+            guard case let waiter = woken[index].waiter, waiters[waiter.id] === waiter, matches(waiter) else { continue }
+            return waiter.queues.first.flatMap { queues(named: $0.name, in: waiter.slot) }
+        }
+        return nil
+    }
+
+    func keys(of waiter: Waiter) -> [(key: [UInt8], database: Database)] {
+        executor.runner?.declaredKeys(of: waiter.procedure, in: service.layout) ?? []
     }
 
     func queues(named name: [UInt8], in slot: Slot) -> KeyQueues? { names[slot]?[name] }
@@ -61,14 +79,37 @@ package final class BlockedClients: ServingPart {
 
     func onWaiter(_ message: WaiterMessage, from node: NodeID) {
         switch message {
-        case .wait(let number, let slot, let since, let queues, let procedure):
-            let id: Waiter.ID = Waiter.ID(node: node, number: number)
-            arrivals += 1
-            writeSets.watchHeads(in: slot)
-            let side: Side? = executor.runner?.side(poppedBy: procedure)
-            add(Waiter(id, in: slot, rank: (since, waiters[id]?.rank.arrival ?? arrivals), queues, procedure, side: side))
-        case .leave(let number): remove(.init(node: node, number: number))
-        case .wake(let number): responder.coordinator?.onWake(number)
+        case .wait(let registration): add(registration, of: node)
+        case .leave(let number): remove(Waiter.ID(node: node, number: number))
+        case .wake(let number): responder.coordinator?.onWake(number, from: node)
+        case .inherit(let registration, let owner):
+            guard waiters[Waiter.ID(node: owner, number: registration.number)] == nil,
+                owner == me.node || replicator.session(with: owner) != nil
+            else { return }
+            inherited.append((add(registration, of: owner), now))
+        }
+    }
+
+    /// A woken waiter's command has run. Until now it has kept its promise, also while its request was held or redirected.
+    func onAttempt(of number: UInt64, from origin: Origin) {
+        guard let node = origin == .coordinator ? me.node : replicator.peers[origin]?.member?.node,
+            let waiter = waiters[Waiter.ID(node: node, number: number)], waiter.isWoken
+        else { return }
+        remove(waiter.id)
+    }
+
+    /// Passes the shard's waiters to its next leader, which may get a push before their coordinators have heard of it.
+    func onNewEpoch(of replica: Replica) {
+        guard areAny, let leader = replica.primary?.node, leader != me.node, !has(.keepWaitersAtTransfer) else { return }
+        var leaving: [Waiter.ID: Waiter] = [:]
+        replica.forEachSlot { slot in
+            guard slots.contains(slot) else { return }
+            for queue in (names[slot] ?? [:]).values.flatMap(\.all) {
+                for waiter in queue.waiters { leaving[waiter.id] = waiter }
+            }
+        }
+        for waiter in leaving.values.sorted(by: { $0.rank < $1.rank }) {
+            send(.waiter(.inherit(waiter.registration, of: waiter.id.node)), to: leader)
         }
     }
 
@@ -81,41 +122,56 @@ package final class BlockedClients: ServingPart {
         waiters.values.filter { $0.id.node == node }.sorted { $0.id.number < $1.id.number }
     }
 
-    private func add(_ waiter: Waiter) {
-        remove(waiter.id)
+    @discardableResult
+    private func add(_ registration: WaiterMessage.Registration, of node: NodeID) -> Waiter {
+        arrivals += 1
+        writeSets.watchHeads(in: registration.slot)
+        let waiter: Waiter = Waiter(
+            registration, of: node,
+            arrival: waiters[Waiter.ID(node: node, number: registration.number)]?.rank.arrival ?? arrivals,
+            side: executor.runner?.side(poppedBy: registration.procedure))
+        remove(waiter.id, isReplaced: true)
         waiters[waiter.id] = waiter
         for queue in waiter.queues {
-            let queues = names[waiter.slot]?[queue.name] ?? KeyQueues(in: waiter.slot)
+            let queues = names[waiter.slot]?[queue.name] ?? KeyQueues(queue.name, in: waiter.slot)
             names[waiter.slot, default: [:]][queue.name] = queues
             slots.insert(waiter.slot)
             let index = queues.all.firstIndex { $0.purpose == queue.purpose } ?? queues.all.count
             if index == queues.all.count { queues.all.append((queue.purpose, [])) }
-            let last: Int? = queues.all[index].waiters.lastIndex { $0.rank < waiter.rank }
-            let position: Int = last.map { $0 + 1 } ?? 0
+            let position: Int = waiter.position(in: queues.all[index].waiters)
             queues.all[index].waiters.insert(waiter, at: position)
             queues.count(waiter, 1)
             if position == 0, !has(.wakeByWritesOnly) { markDue(queues) }
         }
+        return waiter
     }
 
-    private func remove(_ id: Waiter.ID) {
+    private func remove(_ id: Waiter.ID, isReplaced: Bool = false) {
         guard let waiter = waiters.removeValue(forKey: id) else { return }
         if waiter.isWoken { awakeCount -= 1 }
         for queue in waiter.queues {
             guard let queues = names[waiter.slot]?[queue.name],
-                let index = queues.all.firstIndex(where: { $0.purpose == queue.purpose }),
-                let position = queues.all[index].waiters.firstIndex(where: { $0 === waiter })
+                let index = queues.all.firstIndex(where: { $0.purpose == queue.purpose })
             else { continue }
+            let position: Int = waiter.position(in: queues.all[index].waiters)
             queues.all[index].waiters.remove(at: position)
             queues.count(waiter, -1)
+            if !isReplaced { queues.noteDeparture() }
             if queues.all[index].waiters.isEmpty { queues.all.remove(at: index) } else if position == 0 { markDue(queues) }
-            if queues.all.isEmpty { names[waiter.slot]?[queue.name] = nil }
+            if queues.all.isEmpty { retire(queues) }
             if waiter.isWoken { queues.awakeCount -= 1 }
             promises.review(queues)
         }
-        guard names[waiter.slot]?.isEmpty == true else { return }
-        names[waiter.slot] = nil
-        slots.remove(waiter.slot)
+    }
+
+    /// Forgets a key that has no waiters. A busy one stays until its burst has ended, since its workers are about to return.
+    private func retire(_ queues: KeyQueues) {
+        guard queues.all.isEmpty, names[queues.slot]?[queues.name] === queues else { return }
+        guard !queues.isBusy(at: now) else { return retiring.append(queues) }
+        names[queues.slot]?[queues.name] = nil
+        guard names[queues.slot]?.isEmpty == true else { return }
+        names[queues.slot] = nil
+        slots.remove(queues.slot)
     }
 
     // MARK: Waking
@@ -159,7 +215,10 @@ package final class BlockedClients: ServingPart {
         guard admission.isClear(replica, .forWaking, for: database, in: queues.slot), !executor.isTurnLong() else { return false }
         for (_, queue) in queues.all {
             guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
-            for waiter in served(in: queue, queues.slot, replica) { wake(waiter) }
+            for waiter in served(in: queue, queues.slot, replica) {
+                wake(waiter)
+                promises.link(waiter, to: queues)
+            }
         }
         // A result based on a corrupt entry is void. The queues are checked again after the repair.
         return !integrity.hasCorruptEntry(replica)
@@ -200,6 +259,11 @@ package final class BlockedClients: ServingPart {
     /// If a node ignores a wake-up, all its waiters in that slot are dequeued until it retries them.
     func onTick() {
         retryDeferred()
+        promises.onTick()
+        exchange(&retiring, with: []).forEach(retire)
+        while !inherited.isEmpty, now.since(inherited[0].at) >= settings.requestTimeout, let old = inherited.popFirst()?.waiter {
+            if waiters[old.id] === old { remove(old.id) }
+        }
         while !woken.isEmpty, now.since(woken[0].at) >= Self.wakeTimeout,
             let silent = woken.popFirst()?.waiter
         {

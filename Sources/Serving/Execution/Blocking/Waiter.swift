@@ -1,5 +1,6 @@
 import TorcEngine
 import TorcModel
+import TorcWire
 
 /// A blocked command that its coordinator has registered at this node.
 final class Waiter {
@@ -18,9 +19,23 @@ final class Waiter {
     let side: Side?
     var isWoken: Bool = false
 
-    init(_ id: ID, in slot: Slot, rank: (Version, UInt64), _ queues: [Wait.Line], _ procedure: Procedure, side: Side?) {
+    init(_ registration: WaiterMessage.Registration, of node: NodeID, arrival: UInt64, side: Side?) {
         var seen: Set<Wait.Line> = []
-        (self.id, self.slot, self.rank, self.procedure, self.side) = (id, slot, rank, procedure, side)
-        self.queues = queues.filter { seen.insert($0).inserted }
+        (id, slot, rank) = (ID(node: node, number: registration.number), registration.slot, (registration.since, arrival))
+        (procedure, self.side) = (registration.procedure, side)
+        queues = registration.queues.filter { seen.insert($0).inserted }
+    }
+
+    /// Where it stands in a queue, or belongs. No two waiters have the same rank.
+    func position(in queue: [Waiter]) -> Int {
+        var (low, high): (Int, Int) = (0, queue.count)
+        while low < high {
+            if case let middle = (low + high) / 2, queue[middle].rank < rank { low = middle + 1 } else { high = (low + high) / 2 }
+        }
+        return low
+    }
+
+    var registration: WaiterMessage.Registration {
+        WaiterMessage.Registration(id.number, in: slot, since: rank.since, queues, toTry: procedure)
     }
 }

@@ -39,7 +39,7 @@ extension WriteSets {
     @inline(never)
     private func isNoCollection(_ key: UnsafeRawBufferPointer, in slot: Slot, _ replica: Replica) -> Bool {
         // The list may have been made by an earlier write of the same entry.
-        if blockedClients.areAny(in: slot), blockedClients.areAnyPromised { return false }
+        if blockedClients.areAnyPromised, blockedClients.promises.mayHold(slot) { return false }
         if has(.replaceHeadsUnseen) { return true }
         if case let spaces = replica.tally(of: slot).spaces, spaces.pages | spaces.timers == 0,
             !watched.contains(slot)

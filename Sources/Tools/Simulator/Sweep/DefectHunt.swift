@@ -30,7 +30,8 @@ package struct DefectHunt: Sendable {
         .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .awaitFutureMarks,
         .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
-        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .countBelowZero,
+        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .keepWaitersAtTransfer,
+        .countBelowZero,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites,
     ]
 

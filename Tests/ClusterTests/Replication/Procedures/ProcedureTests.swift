@@ -124,6 +124,69 @@ final class ProcedureTests: XCTestCase {
         #endif
     }
 
+    /// The replies to pipelines that push one job for each of 100 waiters.
+    private func lengthsAfterPushes(inPipelinesOf depth: UInt64) -> [[String]?] {
+        let waiters = (0..<100).map { _ in
+            submit(commands("blpop q 0"), at: hosts[1])
+            nodes.run(for: .milliseconds(20))
+            return token
+        }
+        let pushes = token + 1...token + 100
+        for first in stride(from: pushes.lowerBound, through: pushes.upperBound, by: Int(depth)) {
+            nodes.turn(hosts[0]) { node in
+                for push in first..<first + depth {
+                    node.coordinator.submit(commands("rpush q \(push)"), key: [], slot: slot, consistency: .quorum, token: push)
+                }
+            }
+            nodes.run(until: { hosts[0].node?.service.blockedClients.waiterCount == Int(pushes.upperBound + 1 - first - depth) })
+        }
+        XCTAssertEqual(waiters.map { replies(to: $0) }, pushes.map { ["*2 $1 q $4 \($0)"] })
+        return pushes.map { replies(to: $0) }
+    }
+
+    func test_pushes_waitForEachWaiter_untilTheQueueIsBusy() {
+        let lengths = lengthsAfterPushes(inPipelinesOf: 10)
+        XCTAssertEqual(lengths, (Array(repeating: 1, count: 64) + (1...6) + (1...10) + (1...10) + (1...10)).map { [":\($0)"] })
+    }
+
+    func test_pushes_thatHaveWaitedLong_passTheWaiters() {
+        let waitedCount = lengthsAfterPushes(inPipelinesOf: 100).prefix { $0 == [":1"] }.count
+        XCTAssertTrue((10..<64).contains(waitedCount), "\(waitedCount)")
+    }
+
+    /// The same at a leader that has just taken over, and has not heard from the waiter's node.
+    private func popAheadOfDeletionAfterTransfer() -> [String]? {
+        let waiters = [1, 2].map { place in
+            submit(commands("blpop q\(place) 0"), at: hosts[place])
+            XCTAssertNil(replies(to: token))
+            return token
+        }
+        nodes.intercept = { if case .waiter(.wait) = $0 { true } else { false } }
+        nodes.turn(hosts[0]) { $0.stop() }
+        XCTAssertTrue(nodes.run(until: { hosts.dropFirst().contains { replica($0)?.leadership != nil } }))
+        let (leader, other) = replica(hosts[1])?.leadership != nil ? (1, 2) : (2, 1)
+        submit(commands("rpush q\(other) a"), commands("del q\(other)"), at: hosts[leader])
+        return replies(to: waiters[other - 1])
+    }
+
+    func test_waiter_keepsItsPromise_whileItsAttemptIsUnderWay() {
+        submit(commands("blpop q 0"), at: hosts[1])
+        XCTAssertNil(replies(to: token))
+        nodes.intercept = { if case .request(let request) = $0 { request.isOfWokenClient } else { false } }
+        submit(commands("rpush q a"), commands("del q"), at: hosts[0])
+        nodes.run(for: .milliseconds(100))
+        XCTAssertNil(hosts[0].answers[token])
+        XCTAssertEqual(replies(to: token), [":1"], "a silent waiter loses it")
+    }
+
+    func test_waiter_isInheritedByTheNextLeader() {
+        XCTAssertEqual(popAheadOfDeletionAfterTransfer()?.map { $0.suffix(4) }, ["$1 a"])
+        #if DEFECTS
+            found { $0.replication.defect = .keepWaitersAtTransfer }
+            XCTAssertNil(popAheadOfDeletionAfterTransfer())
+        #endif
+    }
+
     func test_reads_beyondTheLimitOnHeldResults_wait_andAreAllAnswered() {
         let (key, size) = (database.name(of: [1]), 1 << 20)
         submit(.set(value: [UInt8](repeating: 1, count: size), ttlMilliseconds: nil), key: key, at: hosts[0])
