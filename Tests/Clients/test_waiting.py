@@ -2,6 +2,7 @@
 import contextlib
 import functools
 import itertools
+import os
 import re
 import select
 import shlex
@@ -168,6 +169,7 @@ class BesideRedis(unittest.TestCase):
         for story in STORIES: self.tell(*story)
 
     def test_other_keys_of_a_waiter_wait_for_it(self):
+        if os.environ.get('TORC_SHARDING') == 'always': self.database = DATABASE
         for story in OTHER_KEYS: self.tell(*story)
 
     def test_each_large_element_goes_to_the_first_of_many_waiters(self):

@@ -49,11 +49,15 @@ package final class BlockedClients: ServingPart {
     }
 
     /// The promised key that is likely to be served last.
-    /// - Parameter database: nil stands for all.
-    func latestPromised(in database: Database?) -> KeyQueues? {
-        func counts(_ queues: KeyQueues) -> Bool { queues.isPromised && (database == nil || queues.database == database) }
-        return due.last(where: counts) ?? deferred.last(where: counts)
-            ?? latestAwake { database == nil || $0.procedure.database == database }
+    /// - Parameters:
+    ///   - database: nil stands for all.
+    ///   - slot: likewise.
+    func latestPromised(in database: Database?, of slot: Slot? = nil) -> KeyQueues? {
+        func matches(_ itsDatabase: Database?, _ itsSlot: Slot) -> Bool {
+            (database == nil || itsDatabase == database) && (slot == nil || itsSlot == slot)
+        }
+        func counts(_ queues: KeyQueues) -> Bool { queues.isPromised && matches(queues.database, queues.slot) }
+        return due.last(where: counts) ?? deferred.last(where: counts) ?? latestAwake { matches($0.procedure.database, $0.slot) }
     }
 
     /// A key of the matching waiter that was woken last.

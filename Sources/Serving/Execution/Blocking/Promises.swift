@@ -95,12 +95,13 @@ final class Promises: AwaitedKeys {
         return linked.isBusy(at: now) ? nil : linked
     }
 
-    /// The promised key that a request other than a procedure would change or lock.
+    /// The promised key that a request other than a procedure would change, lock or list.
     func obstacle(to request: ForwardedRequest) -> KeyQueues? {
         if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot) }
         if case .crossSlot(.bundle(.run(let part, _))) = request.operation, part.flush != nil {
             return obstacle(toLockOnShardOf: request.slot)
         }
+        if case .query(let query) = request.operation { return isRetrying ? nil : obstacle(to: query, in: request.slot) }
         let names: [[UInt8]] =
             switch request.operation {
             case .write: [request.key]
@@ -112,6 +113,15 @@ final class Promises: AwaitedKeys {
             if let queues = obstacle(to: name, in: slot, isHarmless: { _ in false }) { return queues }
         }
         return nil
+    }
+
+    /// In a ring of several shards, SCAN and RANDOMKEY are queries.
+    private func obstacle(to query: SlotQuery, in slot: Slot) -> KeyQueues? {
+        switch query {
+        case .keys where clients.areAny(in: slot): clients.latestPromised(in: .zero, of: slot)
+        case .randomKey: clients.latestPromised(in: .zero)
+        default: nil
+        }
     }
 
     /// A transaction may hold locks that keep a waiter from being woken. So it waits only for those that are awake.

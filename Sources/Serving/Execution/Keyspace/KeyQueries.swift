@@ -99,7 +99,8 @@ package final class KeyQueries: ServingPart {
         for _ in 0..<Self.drawsMax {
             guard let slot = slotSampler.draw(using: &replicator.random) else { break }
             guard let key = randomName(in: slot), Database(of: key, in: slot) == .zero,
-                keyspace.visibleEntry(key, in: slot) != nil
+                // A blocked client may have popped the key before this request, in a write that is not committed yet.
+                keyspace.visibleEntry(key, in: slot) != nil, keyspace.latestEntry(key, in: slot) != nil
             else { continue }
             return .keys([key], after: nil, total: slotSampler.total)
         }
