@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcModel
 
 /// Merges the logs of a ring into one feed (docs/design/feed.md). It does no I/O: its driver asks nodes about `wanted`, and hands it the

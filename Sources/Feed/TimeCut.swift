@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcModel
 
 /// Finds the state of a moment between two consistent points (docs/design/feed.md#between-points).

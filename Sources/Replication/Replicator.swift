@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcMembership
 import TorcModel
 import TorcStore
@@ -40,32 +41,38 @@ package final class Replicator {
     package var reportsEntries: Bool = false
     package var reportsChanges: Bool = false
 
-    let paxos: Paxos = Paxos()
-    package let failover: Failover = Failover()
-    package let epochs: Epochs = Epochs()
-    package let reconfigurer: Reconfigurer
-    package let forced: ForcedReconfiguration = ForcedReconfiguration()
-    let spreader: ConfigurationSpreader
-    package let reshaper: Reshaper = Reshaper()
-    let merger: Merger = Merger()
+    // The parts. Each uses only those above it.
+    package let fitness: Fitness
+    package let capacity: Capacity
+    let excuses: Excuses
+    package let fullMember: FullMember
+    package let loading: DataLoading
+    package let feedTail: FeedTail
     package let confirmations: Confirmations
-    let copier: Copier
-    let supplier: Supplier
-    package let surplusCopies: SurplusCopies = SurplusCopies()
-    package let capacity: Capacity = Capacity()
-    let excuses: Excuses = Excuses()
-    package let fullMember: FullMember = FullMember()
-    package let fitness: Fitness = Fitness()
-    package let integrity: Integrity = Integrity()
-    let scrubber: Scrubber
-    let antiEntropy: AntiEntropy = AntiEntropy()
-    let repairer: CopyRepairer = CopyRepairer()
-    package let feedTail: FeedTail = FeedTail()
-    let patcher: PatchApplier = PatchApplier()
-    package let loading: DataLoading = DataLoading()
     package let readReplicas: ReadReplicas
-    package let bootstrap: Bootstrap = Bootstrap()
-    package let reporter: StatusReporter = StatusReporter()
+    let spreader: ConfigurationSpreader
+    package let integrity: Integrity
+    let scrubber: Scrubber
+    let antiEntropy: AntiEntropy
+    let patcher: PatchApplier
+    let formerRequests: FormerRequests
+    let supplier: Supplier
+    package let surplusCopies: SurplusCopies
+    let copier: Copier
+    let repairer: CopyRepairer
+    let suspicions: Suspicions
+    let budget: ChangeBudget
+    package let epochs: Epochs
+    package let reshaper: Reshaper
+    package let adopter: ConfigurationAdopter
+    let mergeRules: MergeRules
+    let paxos: Paxos
+    package let failover: Failover
+    package let forced: ForcedReconfiguration
+    package let reconfigurer: Reconfigurer
+    let merger: Merger
+    package let bootstrap: Bootstrap
+    package let reporter: StatusReporter
 
     /// Each slot's replica. One is created on first use, and stands for its slot alone until a configuration says otherwise.
     package private(set) var replicasBySlot: [Replica?] = Array(repeating: nil, count: ShardID.count)
@@ -134,23 +141,46 @@ package final class Replicator {
         lastTick = now
         backlog = Backlog(settings)
         agenda = ShardAgenda(reviewsPerTurnMax: settings.reviewsPerTurnMax)
-        reconfigurer = Reconfigurer(settings, now: now)
-        spreader = ConfigurationSpreader(now: now)
-        confirmations = Confirmations(settings)
-        copier = Copier(settings)
-        supplier = Supplier(settings, now: now)
-        scrubber = Scrubber(settings, now: now)
-        readReplicas = ReadReplicas(settings)
-        let parts: [ReplicationPart] = [
-            paxos, failover, epochs, reconfigurer, forced, spreader, confirmations, copier, supplier, surplusCopies, capacity,
-            excuses, fullMember,
-            integrity, scrubber, antiEntropy, repairer, readReplicas, bootstrap, reporter, reshaper, merger, patcher, loading,
-            fitness, feedTail,
-        ]
+        let link: ReplicatorLink = ReplicatorLink()
+        fitness = Fitness(link)
+        capacity = Capacity(link, fitness)
+        excuses = Excuses(link, capacity)
+        fullMember = FullMember(link, capacity)
+        loading = DataLoading(link)
+        feedTail = FeedTail(link)
+        confirmations = Confirmations(link, settings)
+        readReplicas = ReadReplicas(link, confirmations, settings)
+        spreader = ConfigurationSpreader(link, now: now)
+        integrity = Integrity(link)
+        scrubber = Scrubber(link, integrity, settings, now: now)
+        antiEntropy = AntiEntropy(link, integrity)
+        patcher = PatchApplier(link, integrity)
+        formerRequests = FormerRequests(link)
+        supplier = Supplier(link, capacity, spreader, integrity, settings, now: now)
+        surplusCopies = SurplusCopies(link, capacity, spreader, integrity)
+        copier = Copier(link, capacity, fullMember, integrity, patcher, formerRequests, supplier, settings)
+        repairer = CopyRepairer(link, integrity, copier)
+        suspicions = Suspicions()
+        budget = ChangeBudget(link)
+        epochs = Epochs(link, spreader, copier, suspicions, budget)
+        reshaper = Reshaper(link, integrity, formerRequests, suspicions, epochs)
+        adopter = ConfigurationAdopter(link, spreader, epochs, reshaper)
+        mergeRules = MergeRules(link)
+        paxos = Paxos(link, confirmations, spreader, suspicions, budget, epochs, adopter, mergeRules)
+        failover = Failover(link, fitness, suspicions, budget, paxos)
+        forced = ForcedReconfiguration(link, spreader, integrity, copier, budget, adopter, paxos)
+        reconfigurer = Reconfigurer(
+            link, fitness, capacity, loading, confirmations, antiEntropy, supplier, budget, epochs, mergeRules, paxos, settings,
+            now: now)
+        merger = Merger(link, fitness, budget, mergeRules, reconfigurer)
+        bootstrap = Bootstrap(link, loading, feedTail, integrity, epochs, adopter)
+        reporter = StatusReporter(
+            link, fitness, capacity, fullMember, integrity, supplier, surplusCopies, copier, repairer, suspicions, budget,
+            mergeRules, forced, reconfigurer, merger)
         census.ringSlotCount = settings.slotCount
         census.countsBelowZero = settings.has(.countBelowZero)
         if isPersistent { census.tallies.unsaved = ChangedSlots() }
-        for part in parts { part.attach(to: self) }
+        link.attach(self)
     }
 
     package func replica(_ shard: ShardID) -> Replica { replica(shard.firstSlot) }
@@ -214,7 +244,7 @@ package final class Replicator {
         for old in replaced {
             shardsWithReplicas.remove(old.shard)
             census.settle(old.shard)
-            failover.stopAwaiting(old.shard)
+            suspicions.awaited.remove(old.shard)
             delegate?.onNewEpoch(of: old)
         }
     }
@@ -237,6 +267,9 @@ package final class Replicator {
             agenda.review(replica.shard)
         }
     }
+
+    /// The ring has found other nodes degraded.
+    package func onVerdict(_ verdict: Fitness.Verdict) { if fitness.adopt(verdict) { capacity.reconsider() } }
 
     /// Cheaper than reading `targets` from another module, which copies them.
     @inline(never)

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcModel
 
 /// Replication's timeouts, rates and limits. The defaults are those of `torc-node`.

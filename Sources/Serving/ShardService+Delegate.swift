@@ -13,16 +13,16 @@ extension ShardService: ReplicationDelegate {
 
     package var hasParkedRequests: Bool { parking.parkedCount > 0 }
 
-    package func onConfirmationsChanged() { readPath.hurry() }
+    package func onConfirmationsChanged() { heldReads.hurry() }
     package func onResume(of replica: Replica) {
-        slotLocks.restoreLocks(of: replica)
+        lockResolver.restoreLocks(of: replica)
         feed.onResume(of: replica)
         admission.resume(replica)
     }
 
     package func onSuspend(of replica: Replica) {
         longCommands.onSuspend(of: replica)
-        readPath.readmitReads(of: replica)
+        for read in readPath.withdrawReads(of: replica) { admission.dispatch(read.request, from: read.origin) }
         admission.resume(replica)
     }
 
@@ -36,7 +36,7 @@ extension ShardService: ReplicationDelegate {
         let replica: Replica = leadership.replica
         provisional.onStepDown(from: leadership)
         leadership.waiting.removeAll { responder.respond(.again, to: $0.number, at: $0.origin) }
-        for command in longCommands.commands(in: replica) { longCommands.requeue(command, replica) }
+        for command in lockTable.longCommands(in: replica) { longCommands.requeue(command, replica) }
         readPath.handBackReads(of: replica)
         lockTable.clear(replica)
         votes.onStepDown(from: replica)
@@ -44,7 +44,7 @@ extension ShardService: ReplicationDelegate {
 
     /// The next leader would have to run a long command from the start.
     package func delaysTransfer(of replica: Replica) -> Bool {
-        let commands: [LongCommand] = longCommands.commands(in: replica)
+        let commands: [LongCommand] = lockTable.longCommands(in: replica)
         for command in commands { command.delaysTransfer = true }
         return !commands.isEmpty
     }
@@ -54,16 +54,16 @@ extension ShardService: ReplicationDelegate {
         guard keyspace.latestFlush(of: .zero, in: replica.firstSlot) == nil || replicator.has(.reshapeWhileFlushing) else {
             return false
         }
-        if !replica.needsSplit, mirror.hold.holds(replica) { return false }
+        if !replica.needsSplit, mirrorHold.holds(replica) { return false }
         let hasVotes: Bool = votes.hasPrepared(in: replica) && !replicator.has(.reshapePastVotes)
         if lockTable.lockedSlots(of: replica).isEmpty, replica.tally.spaces.locks == 0, !hasVotes { return true }
-        if longCommands.commands(in: replica).isEmpty { lockDrain.request(for: replica) }
+        if lockTable.longCommands(in: replica).isEmpty { lockDrain.request(for: replica) }
         return false
     }
 
     package func willReshape(_ replicas: [Replica], into firstSlots: [Slot]) {
         backupCuts.passMarks(of: replicas, to: firstSlots)
-        if replicas.count == 1 { mirror.hold.pass(from: replicas[0], to: firstSlots) }
+        if replicas.count == 1 { mirror.passHold(from: replicas[0], to: firstSlots) }
     }
 
     package func onReshape(from old: [Replica], to new: [Replica]) {
@@ -76,7 +76,7 @@ extension ShardService: ReplicationDelegate {
         }
     }
 
-    package func isIdle(_ replica: Replica) -> Bool { admission.isIdle(replica) }
+    package func isIdle(_ replica: Replica) -> Bool { clearance.isIdle(replica) }
     package func hasCommittedReplies(asOf time: Instant, in replica: Replica?) -> Bool {
         provisional.areCommitted(asOf: time, in: replica)
     }
@@ -141,8 +141,8 @@ extension ShardService: ReplicationDelegate {
         switch message {
         case .requests(let run): requestRuns.onRequests(run, from: node)
         case .request(let request):
-            if let session = replicator.session(with: node) { admission.admit(request, from: Origin(session: session)) }
-        case .waiter(let message): blockedClients.onWaiter(message, from: node)
+            if let session = replicator.session(with: node) { parking.admit(request, from: Origin(session: session)) }
+        case .waiter(let message): waker.onWaiter(message, from: node)
         case .cache(let message): memory.onCacheMessage(message, from: node)
         case .cuts(let latest, let list): backupCuts.onCuts(latest: latest, list)
         case .feed(let message): feed.onMessage(message)

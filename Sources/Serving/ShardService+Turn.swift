@@ -9,7 +9,7 @@ extension ShardService {
     /// - Parameter intervals: how many times 50 ms this tick stands for.
     package func onTick(intervals: Int = 1) {
         replicator.beginTick(intervals: intervals)
-        keyspace.watchFlushes()
+        flushMarkers.watchFlushes()
         expirer.onTick(intervals: intervals)
         accesses.onTick()
         if evicts { evictor.onTick() }
@@ -35,7 +35,8 @@ extension ShardService {
     /// True if nothing needs a tick within `span`.
     package func isIdle(for span: Duration) -> Bool {
         replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
-            && votes.isEmpty && admission.blockedShards.isEmpty && longCommands.commands.isEmpty && expirer.isIdle(for: span)
+            && votes.isEmpty && waitingRequests.blockedShards.isEmpty && lockTable.longCommands.isEmpty
+            && expirer.isIdle(for: span)
             && !feed.isFollowed
     }
 
@@ -43,7 +44,7 @@ extension ShardService {
     package var nextTurnAt: Instant? {
         if keyEvents.hasUnpublishedEvents { return replicator.now }
         return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(evicts ? evictor.nextStepAt : nil)
-            .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommands.nextStepAt)
+            .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommandQueue.nextStepAt)
             .orEarlier(provisional.nextReminderAt)
     }
 
@@ -53,11 +54,11 @@ extension ShardService {
         if replicator.isBeyondMemory { parking.resume() }
         if evicts { evictor.step() }
         if isDue(collector.nextStepAt) { collector.step() }
-        if isDue(slotLocks.nextStepAt) { slotLocks.resolveLocks() }
-        if isDue(longCommands.nextStepAt) { longCommands.step() }
+        if isDue(slotLocks.nextStepAt) { lockResolver.resolveLocks() }
+        if isDue(longCommandQueue.nextStepAt), longCommands.step() { admission.resumeBlocked() }
         if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
         if isDue(provisional.nextReminderAt) { provisional.remindSlowMembers() }
-        if blockedClients.hasDeferred, !admission.blockedShards.isEmpty { blockedClients.retryDeferred() }
+        if blockedClients.hasDeferred, !waitingRequests.blockedShards.isEmpty { blockedClients.retryDeferred() }
         replicator.runTimers()
         guard hasWork || !replicator.isQuiet || replicator.isAwaitingStore else { return }
         replicator.beginFlush()
@@ -82,13 +83,15 @@ extension ShardService {
     }
 
     /// A standby has the keys that its source has.
-    private var evicts: Bool { memory.hasMemoryLimits && !admission.isStandby }
+    private var evicts: Bool { memory.hasMemoryLimits && !config.isStandby }
     private var nextFlushStepAt: Instant? { keyspace.flushing.isEmpty ? nil : flushCollector.nextStepAt }
     private var hasWork: Bool {
-        readPath.isDue || responder.hasWork || blockedClients.isAnyDue || blockedClients.promises.hasEnded
-            || admission.hasDrainedLog
+        heldReads.isDue || responder.hasWork || blockedClients.isAnyDue || blockedClients.promises.hasEnded
+            || waitingRequests.hasDrainedLog
     }
     private func isDue(_ time: Instant?) -> Bool { time.map { $0 <= replicator.now } ?? false }
+
+    private func answerReads() { if readPath.answerReads() { admission.resumeBlocked() } }
 
     private func flush() {
         var rounds: Int = 0
@@ -99,16 +102,16 @@ extension ShardService {
             #endif
             replicator.commitAcknowledged()
             if replicator.isBeyondMemory { parking.resume() }
-            if admission.hasDrainedLog { admission.resumeBlocked() }
+            if waitingRequests.hasDrainedLog { admission.resumeBlocked() }
             replicator.handleOwnMessages()
             responder.deliverLocal()
-            if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
+            if blockedClients.isAnyDue { waker.wakeWaiters() }
             if exchange(&blockedClients.promises.hasEnded, with: false) { admission.resumeBlocked() }
-            if readPath.isDue { readPath.answerReads() }
+            if heldReads.isDue { answerReads() }
             replicator.stepShards()
             if replicator.confirmations.isRoundDue {
                 replicator.confirmations.ask()
-                readPath.answerReads()
+                answerReads()
             }
             replicator.flush()
             onDurable()

@@ -1,109 +1,176 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
 
 /// Serves the requests for the shards that this node leads. A request passes `Admission`, is computed by `ReadPath` or `WritePath`, and is
-/// answered by `Responder`. This type only owns the parts, and passes the events of a turn on to them.
+/// answered by `Responder`. This type only builds and owns the parts, and passes the events of a turn on to them.
 package final class ShardService {
     package let replicator: Replicator
-    package let settings: ServingSettings
-    /// The ring's settings, as this node last heard them.
-    package var parameters: Parameters = Parameters() {
-        didSet {
-            admission.isStandby = parameters.isStandby
-            if parameters != oldValue { memory.onParametersChanged() }
-        }
+    package var settings: ServingSettings { config.settings }
+    package var layout: DatabaseLayout {
+        get { config.layout }
+        set { config.layout = newValue }
     }
-    package var layout: DatabaseLayout = .auto
+    /// The ring's settings, as this node last heard them.
+    package var parameters: Parameters {
+        get { config.parameters }
+        set { if exchange(&config.parameters, with: newValue) != newValue { memory.onParametersChanged() } }
+    }
 
-    package let lockTable: LockTable = LockTable()
-    package let admission: Admission
-    let keyLocks: KeyLocks
-    let heldKeyRules: HeldKeyRules
-    let lockDrain: LockDrain
-    package let parking: Parking
-    let busyNotices: BusyNotices
-    package let requestRuns: RequestRuns
+    // The parts. Each uses only those above it.
+    let config: ServingConfiguration
+    let lockTable: LockTable
+    let queue: WaitQueue
+    package let runState: RunState
+    let snapshots: Snapshots
     package let responder: Responder
-    package let provisional: ProvisionalResponder
-    package let readPath: ReadPath
-    package let inPlaceReads: InPlaceReads
-    package let writePath: WritePath
-    let writeSets: WriteSets
-    package let sharedWrites: SharedWrites
-    package let earlyAnswers: EarlyAnswers
-    package let executor: Executor
-    package let longCommands: LongCommands
-    package let blockedClients: BlockedClients
-    let watchHistory: WatchHistory
-    package let keyEvents: KeyEvents
+    let lockDrain: LockDrain
+    let cold: ColdReads
     package let keyspace: Keyspace
     package let keyQueries: KeyQueries
-    let cold: ColdReads
-    package let slotLocks: SlotLocks
-    package let reservations: Reservations
-    let participant: Participant
-    let voter: Voter
-    package let votes: VoteTable
-    let backupCuts: BackupCuts
-    package let feed: FeedSource
-    let mirror: Mirror
-    package let expirer: Expirer
+    let watchHistory: WatchHistory
+    package let keyEvents: KeyEvents
+    package let blockedClients: BlockedClients
+    let heldKeyRules: HeldKeyRules
+    let mirrorHold: MirrorHold
+    package let clearance: Clearance
+    let waitingRequests: WaitingRequests
+    let heldReads: HeldReads
     let collector: GarbageCollector
     let flushCollector: FlushCollector
-    package let memory: MemoryLimits
-    let evictor: Evictor
+    let flushMarkers: FlushMarkers
+    let upkeep: UpkeepAgenda
     let accesses: AccessTracker
+    let sampler: VictimSampler
+    let evictor: Evictor
+    package let memory: MemoryLimits
+    package let slotLocks: SlotLocks
+    package let reservations: Reservations
+    package let votes: VoteTable
+    let keyLocks: KeyLocks
+    let longCommandQueue: LongCommandQueue
+    let viewSources: ViewSources
+    let writeSets: WriteSets
+    let executor: Executor
+    let waker: Waker
+    package let expirer: Expirer
+    let lineages: Lineages
+    let backupCuts: BackupCuts
+    let backupReader: BackupReader
+    let feedClock: FeedClock
+    package let feed: FeedSource
+    let mirror: Mirror
+    let lockSteps: LockSteps
+    let partRunner: PartRunner
+    let voter: Voter
+    let surveyor: Surveyor
+    let participant: Participant
+    package let provisional: ProvisionalResponder
+    package let inPlaceReads: InPlaceReads
+    package let earlyAnswers: EarlyAnswers
+    package let readPath: ReadPath
+    package let writePath: WritePath
+    package let sharedWrites: SharedWrites
+    package let longCommands: LongCommands
+    package let admission: Admission
+    package let parking: Parking
+    let busyNotices: BusyNotices
+    let relocations: StoredRelocations
+    package let lockResolver: LockResolver
+    package let requestRuns: RequestRuns
 
     package init(_ replicator: Replicator, settings: ServingSettings) {
-        self.settings = settings
         self.replicator = replicator
-        let queue: WaitQueue = WaitQueue()
-        admission = Admission(replicator, queue, lockTable)
-        keyLocks = KeyLocks(replicator)
-        heldKeyRules = HeldKeyRules(replicator)
-        lockDrain = LockDrain(replicator)
-        parking = Parking(replicator, queue)
-        busyNotices = BusyNotices(replicator)
+        config = ServingConfiguration(replicator, settings)
+        lockTable = LockTable()
+        queue = WaitQueue()
+        runState = RunState()
+        snapshots = Snapshots()
         responder = Responder(replicator)
-        provisional = ProvisionalResponder(replicator)
-        writeSets = WriteSets(replicator)
-        earlyAnswers = EarlyAnswers(replicator)
-        longCommands = LongCommands(replicator)
-        blockedClients = BlockedClients(replicator)
-        watchHistory = WatchHistory(replicator)
-        keyEvents = KeyEvents(replicator)
-        keyspace = Keyspace(replicator)
-        keyQueries = KeyQueries(replicator)
-        cold = ColdReads(replicator)
-        slotLocks = SlotLocks(replicator)
-        reservations = Reservations(replicator)
-        participant = Participant(replicator)
-        voter = Voter(replicator)
-        votes = VoteTable(replicator)
-        backupCuts = BackupCuts(replicator)
-        feed = FeedSource(replicator)
-        mirror = Mirror(replicator)
-        expirer = Expirer(replicator)
-        collector = GarbageCollector(replicator)
-        flushCollector = FlushCollector(replicator)
-        memory = MemoryLimits(replicator)
-        evictor = Evictor(replicator)
+        lockDrain = LockDrain(replicator)
+        // A request that has missed a key is parked, so the slot's next procedure would become a long command in its place.
+        cold = ColdReads(replicator, onMiss: runState.clearOverrun)
+        keyspace = Keyspace(replicator, cold)
+        keyQueries = KeyQueries(replicator, keyspace)
+        watchHistory = WatchHistory(replicator, keyspace)
+        keyEvents = KeyEvents(replicator, keyspace, watchHistory)
+        blockedClients = BlockedClients(replicator, config, runState)
+        heldKeyRules = HeldKeyRules(replicator, lockTable)
+        mirrorHold = MirrorHold(replicator, config)
+        clearance = Clearance(replicator, config, lockTable, queue, keyspace, heldKeyRules, mirrorHold)
+        waitingRequests = WaitingRequests(replicator, queue, responder)
+        heldReads = HeldReads(replicator, keyspace)
+        collector = GarbageCollector(replicator, config, snapshots, cold, keyspace, clearance)
+        flushCollector = FlushCollector(replicator, config, cold, keyspace, heldKeyRules, clearance)
+        flushMarkers = FlushMarkers(replicator, lockTable, keyspace, keyQueries, keyEvents, blockedClients, flushCollector)
+        upkeep = UpkeepAgenda(replicator, keyspace, collector)
         accesses = AccessTracker(replicator)
-        executor = Executor(replicator, writeSets)
-        inPlaceReads = InPlaceReads(replicator, admission, keyspace, memory)
-        readPath = ReadPath(replicator, inPlaceReads)
-        writePath = WritePath(replicator, admission, memory, writeSets, executor, responder, provisional, earlyAnswers)
-        sharedWrites = SharedWrites(replicator, admission, writeSets, executor, writePath)
-        requestRuns = RequestRuns(replicator, inPlaceReads, writePath, sharedWrites, responder, parking, earlyAnswers)
-        let parts: [ServingPart] = [
-            admission, keyLocks, heldKeyRules, lockDrain, parking, busyNotices, requestRuns, responder, readPath, inPlaceReads,
-            provisional, writePath, writeSets, sharedWrites, earlyAnswers, executor,
-            longCommands, blockedClients, watchHistory, keyEvents, keyspace, keyQueries, cold, slotLocks, reservations,
-            participant, voter, votes, backupCuts, feed, mirror, expirer, collector, flushCollector, memory, evictor, accesses,
-        ]
-        for part in parts { part.attach(to: self) }
+        sampler = VictimSampler(replicator, cold, keyspace, keyQueries, clearance, accesses)
+        evictor = Evictor(replicator, keyspace, keyQueries, keyEvents, blockedClients, collector, upkeep, sampler)
+        memory = MemoryLimits(replicator, config, cold, accesses, evictor)
+        slotLocks = SlotLocks(
+            replicator, config, lockTable, lockDrain, keyspace, blockedClients, mirrorHold, clearance, waitingRequests)
+        reservations = Reservations(replicator, lockTable, upkeep, slotLocks)
+        votes = VoteTable(replicator, config, lockTable, keyspace, reservations)
+        keyLocks = KeyLocks(replicator, lockTable, queue, reservations)
+        longCommandQueue = LongCommandQueue(replicator, lockTable, runState, keyLocks)
+        viewSources = ViewSources(
+            replicator, config, runState, snapshots, cold, keyspace, keyQueries, blockedClients, accesses, memory,
+            longCommandQueue)
+        writeSets = WriteSets(
+            replicator, config, snapshots, cold, keyspace, watchHistory, keyEvents, blockedClients, collector, flushMarkers,
+            memory, viewSources)
+        executor = Executor(
+            replicator, config, lockTable, runState, snapshots, responder, cold, watchHistory, blockedClients, heldKeyRules,
+            clearance, evictor, memory, keyLocks, writeSets)
+        waker = Waker(replicator, runState, responder, blockedClients, clearance, writeSets)
+        expirer = Expirer(
+            replicator, config, runState, keyspace, keyEvents, blockedClients, clearance, collector, flushCollector, upkeep,
+            slotLocks, writeSets)
+        lineages = Lineages(replicator, keyspace, clearance, writeSets)
+        backupCuts = BackupCuts(replicator, config, lockTable, keyspace, reservations, writeSets, lineages)
+        backupReader = BackupReader(replicator, keyspace, backupCuts)
+        feedClock = FeedClock(replicator, config, lockTable, keyspace, clearance, reservations, writeSets, lineages, backupCuts)
+        feed = FeedSource(replicator, config, mirrorHold, lineages, backupCuts, feedClock)
+        mirror = Mirror(replicator, config, cold, keyspace, mirrorHold, waitingRequests, slotLocks, reservations, writeSets)
+        lockSteps = LockSteps(replicator, responder, keyspace, slotLocks, reservations, writeSets)
+        partRunner = PartRunner(
+            replicator, lockTable, runState, cold, clearance, evictor, memory, reservations, keyLocks, writeSets, executor)
+        voter = Voter(
+            replicator, runState, responder, lockDrain, cold, clearance, heldReads, reservations, votes, keyLocks, writeSets,
+            executor, backupCuts, partRunner)
+        surveyor = Surveyor(replicator, keyspace, keyQueries, writeSets)
+        participant = Participant(
+            replicator, lockTable, responder, cold, keyspace, watchHistory, heldReads, accesses, memory, slotLocks, reservations,
+            keyLocks, writeSets, executor, backupCuts, lockSteps, voter, surveyor)
+        provisional = ProvisionalResponder(replicator, responder, keyEvents, memory, votes)
+        inPlaceReads = InPlaceReads(replicator, responder, keyspace, clearance, heldReads, memory, executor)
+        earlyAnswers = EarlyAnswers(replicator, keyspace, keyEvents, clearance, executor, inPlaceReads)
+        readPath = ReadPath(
+            replicator, runState, responder, cold, keyspace, keyQueries, watchHistory, clearance, waitingRequests, heldReads,
+            memory, longCommandQueue, writeSets, executor, backupCuts, backupReader, lockSteps, participant, provisional,
+            inPlaceReads, earlyAnswers)
+        writePath = WritePath(
+            replicator, runState, responder, cold, keyspace, keyEvents, clearance, waitingRequests, memory, longCommandQueue,
+            writeSets, executor, mirror, lockSteps, voter, participant, provisional, earlyAnswers)
+        sharedWrites = SharedWrites(replicator, keyspace, keyEvents, clearance, writeSets, executor, earlyAnswers, writePath)
+        longCommands = LongCommands(
+            replicator, config, lockTable, runState, responder, keyspace, waitingRequests, heldReads, upkeep, evictor, memory,
+            slotLocks, reservations, longCommandQueue, writeSets, executor, writePath)
+        admission = Admission(
+            replicator, config, lockTable, queue, runState, responder, lockDrain, blockedClients, mirrorHold, clearance,
+            waitingRequests, heldReads, slotLocks, reservations, keyLocks, waker, backupCuts, readPath, writePath)
+        parking = Parking(replicator, config, queue, runState, responder, cold, clearance, waitingRequests, admission)
+        busyNotices = BusyNotices(
+            replicator, config, lockTable, queue, runState, snapshots, responder, mirrorHold, clearance, waitingRequests,
+            slotLocks, reservations, keyLocks)
+        relocations = StoredRelocations(replicator, lockTable, keyspace, writeSets)
+        lockResolver = LockResolver(
+            replicator, config, lockTable, keyspace, clearance, slotLocks, reservations, votes, longCommands, admission,
+            relocations)
+        requestRuns = RequestRuns(replicator, responder, executor, inPlaceReads, earlyAnswers, writePath, sharedWrites, parking)
         replicator.delegate = self
         if let database = settings.alwaysAsync { earlyAnswers.asyncDatabases = AsyncDatabases([database]) }
     }
@@ -111,9 +178,7 @@ package final class ShardService {
     deinit { replicator.delegate = nil }
 
     /// True if all slots share a log, as far as this node knows.
-    package var isOneShard: Bool {
-        layout == .oneShard || replicator.configurations.shards.count == 1 && replicator.knowsAllShards
-    }
+    package var isOneShard: Bool { config.isOneShard }
 
     /// True if the ring is one shard that is about to split.
     package var isSplitDue: Bool { isOneShard && replicator.configuredReplicas.contains(where: \.needsSplit) }
@@ -129,7 +194,7 @@ package final class ShardService {
         var (miscounted, mislisted): (Int, Int) = (0, 0)
         for slot in replicator.configurations.slots {
             if let count = replicator.census.expiries[slot], count != keyQueries.countExpiries(in: slot) { miscounted += 1 }
-            if expirer.needingUpkeep.contains(slot) != replicator.tally(of: slot).needsUpkeep { mislisted += 1 }
+            if upkeep.needingUpkeep.contains(slot) != replicator.tally(of: slot).needsUpkeep { mislisted += 1 }
         }
         var found: [Bound] = replicator.reporter.exceededBounds + admission.exceededBounds
         found.check("slots with miscounted expiries", miscounted, max: 0)

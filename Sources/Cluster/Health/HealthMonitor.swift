@@ -134,7 +134,7 @@ final class HealthMonitor {
                 verdict.onProbation.insert(node)
             }
         }
-        replicator.fitness.onVerdict(verdict)
+        replicator.onVerdict(verdict)
         let own: Degradation? = members.firstIndex(of: local.me).flatMap { causes[$0] }
         setOwnCause(own ?? (verdict.degraded.contains(local.me) ? .full : nil))
         drained = replicator.targets.leaderRules.drained.filter { node in

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcControl
 import TorcCoordination
+import TorcDefects
 import TorcInterface
 import TorcMembership
 import TorcModel

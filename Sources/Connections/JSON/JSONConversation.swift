@@ -1,4 +1,5 @@
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcServing
 

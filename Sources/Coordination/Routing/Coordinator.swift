@@ -267,7 +267,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         request.sentEpoch = epoch
         if server == replicator.me.node {
             runOwnWrites()
-            service.admission.admit(message, from: .coordinator)
+            service.parking.admit(message, from: .coordinator)
         } else {
             sendGathered(to: server)
             outbox.send(.request(message), to: server)
@@ -277,7 +277,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
 
     private func server(for request: RequestInFlight, _ replica: Replica) -> NodeID? {
         if request.consistency == .one, !request.isWrite {
-            if service.admission.mayShow(request.slot, of: replica) { return replicator.me.node }
+            if service.clearance.mayShow(request.slot, of: replica) { return replicator.me.node }
             return replica.configuration?.members.first { replicator.isReachable($0) }?.node
         }
         guard let primary = replica.primary, replicator.isReachable(primary) else { return nil }
@@ -311,7 +311,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             // Nothing was done there. Unless the request went elsewhere too, the next attempt counts as the first.
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }
-            replicator.epochs.adopt(configuration, from: node)
+            replicator.adopter.adopt(configuration, from: node)
             retry(number)
         case .again:
             guard request.target == node else { return }

@@ -54,7 +54,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
         }
         guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
-        if request.mayVote, let procedure = request.procedure, let scope = service.executor.runner?.flushScope(of: procedure) {
+        if request.mayVote, let procedure = request.procedure, let scope = service.runState.runner?.flushScope(of: procedure) {
             return RingFlush(request, scope, at: coordinator).attempt()
         }
         guard let bundle = bundle(of: request) else { return beginFetching(request) }
@@ -67,7 +67,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     /// Nil unless the request's commands can run at their leaders.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
         guard let procedure = request.procedure, service.layout.maySplit, request.mayVote, !procedure.reportsReads,
-            let bundle = service.executor.runner?.bundle(of: procedure)
+            let bundle = service.runState.runner?.bundle(of: procedure)
         else { return nil }
         // A script whose keys share a slot is here because it has reached beyond that.
         return bundle.spansSlots && bundle.slots[0] == request.slot ? bundle : nil

@@ -37,7 +37,7 @@ final class LockRecovery: CoordinatorPart {
         guard service.slotLocks.hasLocks, replicator.now >= nextCheckAt else { return }
         nextCheckAt = replicator.now + Self.interval
         var inDoubt: [SlotLock.ID: [SlotLock.ID]] = [:]
-        service.slotLocks.findAbandoned(decision: { announce($0, to: $1) }) { lock in
+        service.lockResolver.findAbandoned(decision: { announce($0, to: $1) }) { lock in
             if lock.home == lock.id || replicator.has(.unlockUnasked) {
                 end([lock.id], commits: false) {}
             } else {

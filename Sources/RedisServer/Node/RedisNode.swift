@@ -1,6 +1,7 @@
 import TorcBase
 import TorcConnections
 import TorcCoordination
+import TorcKeyspace
 import TorcModel
 import TorcProcedures
 import TorcProtocol

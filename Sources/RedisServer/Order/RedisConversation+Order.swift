@@ -1,4 +1,5 @@
 import TorcConnections
+import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcRedis

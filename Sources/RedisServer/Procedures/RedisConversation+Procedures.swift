@@ -1,5 +1,6 @@
 import TorcBase
 import TorcConnections
+import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcProtocol

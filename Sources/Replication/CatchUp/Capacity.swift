@@ -9,7 +9,7 @@ import TorcWire
 /// Invariants: a leader appends no client's write that adds data while a reachable member has reported a shortage, unless the shard can
 /// spare that member (`Excuses`). A node with a shortage starts no copy, and joins no shard. So clients cannot fill a node so far
 /// that the ring loses it.
-package final class Capacity: ReplicationPart {
+package final class Capacity: OwnedByReplicator {
     /// A healthy member is in step a round trip after an epoch begins or its link returns.
     private static let sparingPatience: Duration = .milliseconds(500)
 
@@ -19,6 +19,11 @@ package final class Capacity: ReplicationPart {
     private var postponed: ShardSet = ShardSet()
     /// Since when the writes of each shard have waited for it to spare a full member.
     private var sparingWaits: [ShardID: (epoch: Epoch, since: Instant)] = [:]
+
+    package let link: ReplicatorLink
+    private let fitness: Fitness
+
+    init(_ link: ReplicatorLink, _ fitness: Fitness) { (self.link, self.fitness) = (link, fitness) }
 
     /// This node has run out of disk space or memory; nil if it has recovered.
     /// - Returns: true if that is news.
@@ -50,11 +55,23 @@ package final class Capacity: ReplicationPart {
         replicator.onCapacityChange(hasShortage: mayRefuse)
     }
 
+    /// Whether the shard takes new data although `member` is out of space.
+    func canSpare(_ member: Member, in replica: Replica) -> Bool {
+        guard fitness.isDegraded(member.node), let leadership = replica.leadership else { return false }
+        return isMajority(in: leadership) { hasSpace($0) && !fitness.isDegraded($0.node) } || has(.spareNeededMembers)
+    }
+
+    /// Whether the members that are in step and that `counts` accepts are a majority.
+    func isMajority(in leadership: Leadership, counts: (Member) -> Bool) -> Bool {
+        let others: Int = leadership.flows.count { $0.isInStep && isAlive($0.member) && counts($0.member) }
+        return (others + (counts(me) ? 1 : 0)) * 2 > leadership.replica.memberCount
+    }
+
     private func firstShortage(in replica: Replica, where matches: (Shortage) -> Bool) -> (NodeID, Shortage)? {
         for member in replica.configuration?.members ?? [] {
             // The node may have returned with a different disk, which does not hold this shard.
             guard let shortage = shortages[member.node], matches(shortage), isReachable(member) else { continue }
-            if !replicator.excuses.canSpare(member, in: replica) { return (member.node, shortage) }
+            if !canSpare(member, in: replica) { return (member.node, shortage) }
         }
         return nil
     }
@@ -84,10 +101,7 @@ package final class Capacity: ReplicationPart {
     }
 
     /// Postpones the copy until there is space.
-    func postpone(_ replica: Replica) {
-        postponed.insert(replica.shard)
-        copier.endPull(of: replica)
-    }
+    func postpone(_ replica: Replica) { postponed.insert(replica.shard) }
 
     /// Whether `member` has space to join more shards.
     func hasSpace(_ member: Member) -> Bool { shortages.isEmpty || shortages[member.node] == nil }

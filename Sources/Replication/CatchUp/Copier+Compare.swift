@@ -18,7 +18,7 @@ import TorcWire
 extension Copier {
     /// Requests the chunk after the key `after`.
     func fetchChunk(of replica: Replica, after: [UInt8]?, from source: Member) {
-        guard capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }
+        guard capacity.hasSpaceForTable(of: replica) else { return awaitSpace(for: replica) }
         if after == nil { replica.pull?.isEmptyAhead = false }
         if replica.pull?.isEmptyAhead == true { return fetch(.copy(after: after), of: replica, from: source) }
         var through: [UInt8]?

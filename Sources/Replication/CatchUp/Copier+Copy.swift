@@ -107,7 +107,7 @@ extension Copier {
             entry.forEachPatch { change in
                 let slot: Slot = change.slot ?? replica.firstSlot
                 guard isCopied(Array(change.key), in: slot), !has(.copyWithoutPatches) else { return }
-                replicator.patcher.apply(change, of: entry, in: slot, replica)
+                patcher.apply(change, of: entry, in: slot, replica)
             }
             entry.forEachChange(of: replica.shard) { key, slot, new in
                 guard isCopied(key, in: slot) else { return }
@@ -171,7 +171,7 @@ extension Copier {
         // The tallies of a partial copy do not cover all of its records.
         let isCounted: Bool = replica.holding == .whole && !replica.isCorrupt || has(.skipSlotsOfPartialCopies)
         replica.pull?.former = isCounted ? FormerTallies(of: replica) : nil
-        replicator.fullMember.onCopyBegins(of: replica)
+        fullMember.onCopyBegins(of: replica)
         replica.resetTallies()
         integrity.forgetScrub(of: replica)
         replica.generation &+= 1
@@ -187,7 +187,7 @@ extension Copier {
     }
 
     private func replaceRequests(_ tail: CopyTail, into replica: Replica) {
-        if !has(.deleteCopiedRequestIDs) { reshaper.deleteFormerRequests(of: replica.shard) }
+        if !has(.deleteCopiedRequestIDs) { formerRequests.deleteAll(of: replica.shard) }
         for old in replica.requests?.kept ?? [] {
             store.setMeta(.request(replica.shard, old.version), to: nil)
         }

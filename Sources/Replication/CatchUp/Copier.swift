@@ -10,7 +10,7 @@ import TorcWire
 /// Invariants:
 /// - A copy counts as whole only once its digest equals the source's at the same position.
 /// - At most `pullsMax` pulls run at a time. The shards with the fewest copies go first, and learners start in batches.
-package final class Copier: ReplicationPart {
+package final class Copier: OwnedByReplicator {
     /// The shards that have a pull.
     private(set) var active: ShardSet = ShardSet()
     private var waitingAsMember: RiskQueue = RiskQueue()
@@ -19,7 +19,20 @@ package final class Copier: ReplicationPart {
     var parked: [ParkedSupply] = []
     private var lastFetchNumber: UInt64 = 0
 
-    init(_ settings: ReplicatorSettings) {
+    package let link: ReplicatorLink
+    let capacity: Capacity
+    let fullMember: FullMember
+    let integrity: Integrity
+    let patcher: PatchApplier
+    let formerRequests: FormerRequests
+    private let supplier: Supplier
+
+    init(
+        _ link: ReplicatorLink, _ capacity: Capacity, _ fullMember: FullMember, _ integrity: Integrity, _ patcher: PatchApplier,
+        _ formerRequests: FormerRequests, _ supplier: Supplier, _ settings: ReplicatorSettings
+    ) {
+        (self.link, self.capacity, self.fullMember, self.integrity) = (link, capacity, fullMember, integrity)
+        (self.patcher, self.formerRequests, self.supplier) = (patcher, formerRequests, supplier)
         learnerBatches = Batches(size: settings.pullsMax, rate: settings.changeRate, span: settings.learningTime)
     }
 
@@ -49,7 +62,7 @@ package final class Copier: ReplicationPart {
     func endTurn() { learnerBatches.endTurn() }
 
     func step(_ replica: Replica) {
-        guard !replicator.fullMember.skips(replica) else { return endPull(of: replica) }
+        guard !fullMember.skips(replica) else { return endPull(of: replica) }
         guard let pull = replica.pull else { return wantsPull(replica) ? startPull(of: replica) : () }
         watch(replica)
         let patience: Duration = replica.holding == .partial ? supplier.patience(withCopyOf: replica) : .zero
@@ -58,19 +71,9 @@ package final class Copier: ReplicationPart {
 
     // MARK: Pulls
 
-    /// The leader invites this node to become a learner.
-    func onLearn(_ invitation: ShardConfiguration, from node: NodeID) {
-        epochs.adopt(invitation.configuration, from: node)
-        let replica: Replica = replica(invitation.shard)
-        guard replica.epoch >= invitation.configuration.epoch else { return reshaper.postpone(invitation, from: node) }
-        guard replica.epoch == invitation.configuration.epoch else {
-            return spreader.reconcile(replica, epoch: invitation.configuration.epoch, with: node)
-        }
-        // A node that has left the ring may exit at any time, so it takes no more copies.
-        guard !replicator.hasLeftRing else { return }
-        replica.invitedEpoch = replica.epoch
-        if replica.isComplete { replicator.declare(replica) }
-        attend(replica)
+    func awaitSpace(for replica: Replica) {
+        capacity.postpone(replica)
+        endPull(of: replica)
     }
 
     /// Whether this node lacks data that it should have.
@@ -86,10 +89,10 @@ package final class Copier: ReplicationPart {
     }
 
     private func startPull(of replica: Replica) {
-        guard !replicator.fullMember.awaitsExcuses else { return watch(replica) }
+        guard !fullMember.awaitsExcuses else { return watch(replica) }
         // A whole copy may lack only the log, which needs no space, unless an earlier attempt has shown otherwise.
         let mayLackLogOnly = replica.holding == .whole && !capacity.isPostponed(replica.shard)
-        guard mayLackLogOnly || capacity.hasSpaceForTable(of: replica) else { return capacity.postpone(replica) }
+        guard mayLackLogOnly || capacity.hasSpaceForTable(of: replica) else { return awaitSpace(for: replica) }
         // A member's copy makes writes safe. A learner's does not yet, so it can wait.
         if replica.isMember(me) {
             guard !isFull else { return waitingAsMember.insert(replica.shard, copies: replicator.livingCopies(of: replica)) }
@@ -257,7 +260,7 @@ package final class Copier: ReplicationPart {
         endPull(of: replica)
         // The leader resumes the stream from this member's new position.
         replicator.declare(replica)
-        paxos.retryParkedAccept(of: replica)
+        replicator.onCaughtUp(replica)
     }
 
     private func fetchMore(of replica: Replica, from source: Member) {

@@ -7,16 +7,15 @@ import TorcWire
 /// Invariants:
 /// - A member is excused only while the others that are in step form a majority.
 /// - A member that is in step is excused only if that majority has space. Otherwise no new data comes, and it may as well stay.
-final class Excuses: ReplicationPart {
+final class Excuses: OwnedByReplicator {
     static let interval: Duration = .seconds(1)
 
     private var sent: [NodeID: (shards: [ShardID], at: Instant)] = [:]
 
-    /// Whether the shard takes new data although `member` is out of space.
-    func canSpare(_ member: Member, in replica: Replica) -> Bool {
-        guard fitness.isDegraded(member.node), let leadership = replica.leadership else { return false }
-        return isMajority(in: leadership) { capacity.hasSpace($0) && !fitness.isDegraded($0.node) } || has(.spareNeededMembers)
-    }
+    let link: ReplicatorLink
+    private let capacity: Capacity
+
+    init(_ link: ReplicatorLink, _ capacity: Capacity) { (self.link, self.capacity) = (link, capacity) }
 
     func onTick() {
         guard !capacity.nodesOutOfSpace.isEmpty || !sent.isEmpty else { return }
@@ -36,12 +35,6 @@ final class Excuses: ReplicationPart {
         guard let leadership = replica.leadership,
             let flow = leadership.flows.first(where: { $0.isMember && $0.member.node == node })
         else { return false }
-        return canSpare(flow.member, in: replica) || !flow.isInStep && isMajority(in: leadership) { _ in true }
-    }
-
-    /// Whether the members that are in step and that `counts` accepts are a majority.
-    private func isMajority(in leadership: Leadership, counts: (Member) -> Bool) -> Bool {
-        let others: Int = leadership.flows.count { $0.isInStep && isAlive($0.member) && counts($0.member) }
-        return (others + (counts(me) ? 1 : 0)) * 2 > leadership.replica.memberCount
+        return capacity.canSpare(flow.member, in: replica) || !flow.isInStep && capacity.isMajority(in: leadership) { _ in true }
     }
 }

@@ -8,7 +8,7 @@ import TorcWire
 /// Invariants:
 /// - An excuse ends unless a leader renews it, so a shard that needs this member always gets it back.
 /// - Deleting keys frees it too: it follows a shard that has become smaller than its copy was, until that grows back.
-package final class FullMember: ReplicationPart {
+package final class FullMember: OwnedByReplicator {
     private struct Excuse {
         var until: Instant
         /// The size of the copy when it was first excused.
@@ -28,6 +28,11 @@ package final class FullMember: ReplicationPart {
     /// The sizes that the copies had when their comparisons began. From then on a tally covers only what has been compared.
     private var formerSizes: [ShardID: UInt64] = [:]
     private var lastSessionAt: Instant = .zero
+
+    package let link: ReplicatorLink
+    private let capacity: Capacity
+
+    init(_ link: ReplicatorLink, _ capacity: Capacity) { (self.link, self.capacity) = (link, capacity) }
 
     /// Whether this node stays out of the shard's stream.
     @inline(never)

@@ -8,7 +8,7 @@ import TorcWire
 /// Chunks of tables wait in a queue, the shards with the fewest copies first. A turn sends as much as the rate allows, but no more than
 /// `supplyBytesPerTurnMax` and one chunk, and nothing to a peer that has not taken what it was sent. Logs skip the queue: they are
 /// short, and they are all that their receiver lacks.
-package final class Supplier: ReplicationPart {
+package final class Supplier: OwnedByReplicator {
     /// How often a waiting receiver is told to keep waiting.
     private var notifyInterval: Duration { settings.pullTimeout * 3 / 10 }
 
@@ -26,7 +26,16 @@ package final class Supplier: ReplicationPart {
     private var waiting: [WaitingFetch] = []
     private var bandwidth: TokenBucket
 
-    init(_ settings: ReplicatorSettings, now: Instant) {
+    package let link: ReplicatorLink
+    private let capacity: Capacity
+    private let spreader: ConfigurationSpreader
+    private let integrity: Integrity
+
+    init(
+        _ link: ReplicatorLink, _ capacity: Capacity, _ spreader: ConfigurationSpreader, _ integrity: Integrity,
+        _ settings: ReplicatorSettings, now: Instant
+    ) {
+        (self.link, self.capacity, self.spreader, self.integrity) = (link, capacity, spreader, integrity)
         bandwidth = TokenBucket(rate: settings.transferRate, capacity: .milliseconds(100), now: now)
     }
 

@@ -11,9 +11,18 @@ import TorcWire
 ///   living members, at least a majority, were equal at one position of it.
 /// - If the leader knows the digest at the surplus copy's position, the two must be equal. Otherwise both copies are scrubbed, and the
 ///   surplus one stays until it is known to be the corrupt one.
-package final class SurplusCopies: ReplicationPart {
+package final class SurplusCopies: OwnedByReplicator {
     /// The copies that wait for their leader's permission to be dropped.
     private var surplus = ShardQueue()
+
+    package let link: ReplicatorLink
+    private let capacity: Capacity
+    private let spreader: ConfigurationSpreader
+    private let integrity: Integrity
+
+    init(_ link: ReplicatorLink, _ capacity: Capacity, _ spreader: ConfigurationSpreader, _ integrity: Integrity) {
+        (self.link, self.capacity, self.spreader, self.integrity) = (link, capacity, spreader, integrity)
+    }
 
     func step(_ replica: Replica) {
         guard isSurplus(replica) else { return }
@@ -84,7 +93,7 @@ package final class SurplusCopies: ReplicationPart {
                 .contradiction(
                     "slot \(replica.shard) has digest \(replica.tally.digest) here, and another one at its new members; "
                         + "this copy stays until it is known which is wrong"))
-            scrubber.prioritize(replica)
+            integrity.requestScrub(of: replica)
         }
         replica.dropDelay = delay
     }
@@ -154,7 +163,7 @@ package final class SurplusCopies: ReplicationPart {
         guard known.contains(where: { $0?.position == copy.position && $0?.digest != copy.digest }) else { return false }
         if !leadership.sawDifferingCopy {
             leadership.sawDifferingCopy = true
-            scrubber.prioritize(replica)
+            integrity.requestScrub(of: replica)
         }
         return true
     }

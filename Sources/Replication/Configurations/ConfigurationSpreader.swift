@@ -7,7 +7,7 @@ import TorcWire
 /// Broadcasts decided configurations at the end of the turn, before any message that depends on them.
 ///
 /// A digest over all epochs reveals that a node has missed something. It then gets all configurations.
-package final class ConfigurationSpreader: ReplicationPart {
+package final class ConfigurationSpreader: OwnedByReplicator {
     private var news: [ShardConfiguration] = []
     /// The shards that this node began to lead in this turn, by another node's decision.
     private var newlyLed: ShardSet = ShardSet()
@@ -15,7 +15,12 @@ package final class ConfigurationSpreader: ReplicationPart {
     private var nextDigestAt: Instant
     private var isTableDue: Bool = false
 
-    init(now: Instant) { nextDigestAt = now }
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink, now: Instant) {
+        self.link = link
+        nextDigestAt = now
+    }
 
     var isDue: Bool { isTableDue || !news.isEmpty || !newlyLed.isEmpty || !undeclared.isEmpty }
 
@@ -60,26 +65,6 @@ package final class ConfigurationSpreader: ReplicationPart {
         for node in replicator.connectedPeers + replicator.peers.gateways { send(message, to: node) }
     }
 
-    func onConfigurations(_ list: [ShardConfiguration], from node: NodeID) {
-        reshaper.adopt(table: list, from: node)
-        // Only a table can be this long, and a table is no introduction.
-        let mayIntroduce: Bool = list.count <= Self.newsMax
-        var later: [ShardConfiguration] = []
-        var answered: ShardSet = ShardSet()
-        for item in list {
-            let known = replica(item.shard)
-            if known.epoch > item.configuration.epoch {
-                if !answered.contains(known.shard), let own = known.shardConfiguration { later.append(own) }
-                answered.insert(known.shard)
-            } else if known.epoch < item.configuration.epoch {
-                epochs.adopt(item.configuration, from: node)
-            } else if mayIntroduce, item.configuration.primary.node == node, known.isComplete {
-                replicator.declare(known)
-            }
-        }
-        if !later.isEmpty { send(.configurations(later), to: node) }
-    }
-
     /// The peer has named `epoch`. If that differs from ours, brings the side that is behind up to date.
     func reconcile(_ replica: Replica, epoch: Epoch, with node: NodeID) {
         guard epoch != replica.epoch, let configuration = replica.shardConfiguration else { return }
@@ -105,7 +90,7 @@ package final class ConfigurationSpreader: ReplicationPart {
         }
     }
 
-    private static let newsMax = 4_096
+    static let newsMax = 4_096
 
     /// Makes members declare themselves again. They may have done so before this node knew that it leads.
     private func introduceAsLeader() {

@@ -16,7 +16,7 @@ import TorcWire
 /// This rests on the rates of two monotonic clocks differing by less than a tenth. Writes never rest on it.
 ///
 /// Source: Gray and Cheriton, Leases, 1989.
-package final class Confirmations: ReplicationPart {
+package final class Confirmations: OwnedByReplicator {
     private var readRounds = ReadRounds()
     /// Whether this node asks for leases. It always grants them, so nodes need not switch at the same moment.
     package var usesLeases: Bool
@@ -30,7 +30,12 @@ package final class Confirmations: ReplicationPart {
     /// When the first of `heldAccepts` is due.
     private(set) var nextVoteAt: Instant?
 
-    init(_ settings: ReplicatorSettings) { usesLeases = settings.alwaysUsesLeases }
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink, _ settings: ReplicatorSettings) {
+        self.link = link
+        usesLeases = settings.alwaysUsesLeases
+    }
 
     /// The round that a read which begins now has to wait for; the latest that was asked; the latest that any member has confirmed.
     package var nextRound: UInt64 { readRounds.next }
@@ -103,13 +108,11 @@ package final class Confirmations: ReplicationPart {
         return true
     }
 
-    func releaseHeldAccepts() {
+    func takeDueAccepts() -> [Accept] {
         let due: [Accept] = heldAccepts.filter { $0.dueAt <= now }.map(\.accept)
         heldAccepts.removeAll { $0.dueAt <= now }
         nextVoteAt = heldAccepts.lazy.map(\.dueAt).min()
-        for accept in due where accept.epoch == replica(accept.shard).epoch {
-            paxos.onAccept(accept, from: accept.ballot.proposer.node)
-        }
+        return due
     }
 
     /// Whether a majority has confirmed a round that began less than `asyncLagMax` ago. No later epoch was decided before that
@@ -149,8 +152,6 @@ package final class Confirmations: ReplicationPart {
             peer.contact.onConfirmation(round, usableFor: settings.asyncLagMax)
             if readRounds.hear(round, from: peer) { delegate?.onConfirmationsChanged() }
         }
-        // A lease may have confirmed a later round already, but only an answer shows that the member is alive.
-        reconfigurer.onConfirmation()
     }
 
     package func isConfirmed(_ round: UInt64, _ replica: Replica, _ leadership: Leadership) -> Bool {

@@ -7,19 +7,20 @@ import TorcWire
 /// Enters the epoch of a decided configuration: steps down, cuts the log at the base, and leads or follows.
 ///
 /// Invariant: a leader serves only once a majority of its epoch is complete.
-package final class Epochs: ReplicationPart {
+package final class Epochs: OwnedByReplicator {
     package private(set) var reconfigurationTimes = ReconfigurationTimes()
 
-    /// `configuration` was decided. Decisions arrive in any order and any number of times.
-    /// - Parameter node: where the news came from. It is asked for all its configurations if the shard has split or merged.
-    package func adopt(_ configuration: Configuration, from node: NodeID? = nil) {
-        let replica: Replica = replica(configuration.shard)
-        guard configuration.epoch > replica.epoch else { return }
-        if replica.configuration.map(configuration.hasShape) == true { return enter(configuration, replica) }
-        if configuration.slots.count == settings.slotCount {
-            return reshaper.adopt(table: [ShardConfiguration(shard: replica.shard, configuration: configuration)], from: node)
-        }
-        reshaper.askForTable(node)
+    package let link: ReplicatorLink
+    private let spreader: ConfigurationSpreader
+    private let copier: Copier
+    private let suspicions: Suspicions
+    private let budget: ChangeBudget
+
+    init(
+        _ link: ReplicatorLink, _ spreader: ConfigurationSpreader, _ copier: Copier, _ suspicions: Suspicions,
+        _ budget: ChangeBudget
+    ) {
+        (self.link, self.spreader, self.copier, self.suspicions, self.budget) = (link, spreader, copier, suspicions, budget)
     }
 
     func enter(_ configuration: Configuration, _ replica: Replica) {
@@ -27,12 +28,12 @@ package final class Epochs: ReplicationPart {
         if let old = replica.primary, old != configuration.primary, !replicator.isAlive(old) { delegate?.onFailover() }
         guard !replicator.isGateway else { return route(replica, by: configuration) }
         let isRemembered = hasAccepted(configuration, replica)
-        bootstrap.startEmptyIfFirst(configuration, of: replica)
+        startEmptyIfFirst(configuration, of: replica)
         if replica.leadership != nil || configuration.primary == me { delegate?.onLeaderChange() }
         let closedSince = stepDown(replica)
         replicator.rememberPending(of: replica)
         replica.previousMembers = replica.configuration?.members ?? []
-        if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
+        if let leader = replica.configuration?.primary { suspicions.noteProgress(from: leader, now: now) }
         replicator.setConfiguration(configuration, of: replica)
         // A union continues no single log.
         replica.bases.add(
@@ -47,7 +48,7 @@ package final class Epochs: ReplicationPart {
         replica.mustReopen = false
         replica.recoverySource = nil
         replica.pullSource = nil
-        failover.stopAwaiting(replica.shard)
+        suspicions.awaited.remove(replica.shard)
         replica.hasGap = false
         alignLog(replica)
         replicator.saveRecord(of: replica)
@@ -66,19 +67,29 @@ package final class Epochs: ReplicationPart {
         attend(replica)
     }
 
+    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
+    /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
+    private func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
+        guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
+            replica.log.position == .zero, replica.tally.bytes == 0
+        else { return }
+        replica.holding = .whole
+        replica.heldEpoch = configuration.epoch
+    }
+
     /// Ends this node's leadership, proposal and pull of the old epoch.
     /// - Returns: when the shard was closed, if this is a planned change.
     func stepDown(_ replica: Replica) -> Instant? {
         var closedSince: Instant?
         if let leadership = replica.leadership {
             if case .closing(_, let since) = leadership.phase {
-                reconfigurer.endClosing()
+                budget.closingCount -= 1
                 closedSince = since
             }
             delegate?.onStepDown(from: leadership)
             replica.leadership = nil
         }
-        paxos.endProposal(of: replica)
+        budget.endProposal(of: replica)
         copier.endPull(of: replica)
         return closedSince
     }
@@ -189,6 +200,6 @@ package final class Epochs: ReplicationPart {
     private func route(_ replica: Replica, by configuration: Configuration) {
         replicator.setConfiguration(configuration, of: replica)
         replicator.noteReconfigured(replica)
-        failover.stopAwaiting(replica.shard)
+        suspicions.awaited.remove(replica.shard)
     }
 }

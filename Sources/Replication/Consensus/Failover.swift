@@ -5,26 +5,29 @@ import TorcStore
 import TorcWire
 
 /// Notices that a leader is unreachable, and proposes a successor once a majority agrees. Shards with waiting requests go first.
-package final class Failover: ReplicationPart {
-    /// The leaders that seem unreachable. A suspicion binds no member: it only decides when to propose.
-    private(set) var suspicions: [Member: LeaderSuspicion] = [:]
+package final class Failover: OwnedByReplicator {
     /// True if something has happened since the last check that may lead to a failover.
     private(set) var isCheckDue: Bool = false
     private var nextCheckAt: Instant = .zero
-    /// The shards in which a request waits for a leader.
-    private(set) var awaited: ShardSet = ShardSet()
     /// Newly awaited shards, by the node that is expected to lead them next.
     private var unsentAwaited: [NodeID: [ShardID]] = [:]
+
+    package let link: ReplicatorLink
+    private let fitness: Fitness
+    private let suspicions: Suspicions
+    private let budget: ChangeBudget
+    private let paxos: Paxos
+
+    init(_ link: ReplicatorLink, _ fitness: Fitness, _ suspicions: Suspicions, _ budget: ChangeBudget, _ paxos: Paxos) {
+        (self.link, self.fitness, self.suspicions, self.budget, self.paxos) = (link, fitness, suspicions, budget, paxos)
+    }
 
     var hasUnsentAwaited: Bool { !unsentAwaited.isEmpty }
     var isIdle: Bool { !hasUnsentAwaited && !isCheckDue }
 
-    func suspects(_ leader: Member) -> Bool { suspicions[leader] != nil }
-    func noteProgress(from leader: Member) { suspicions[leader]?.lastProgress = now }
-    func stopAwaiting(_ shard: ShardID) { awaited.remove(shard) }
-    func onSessionOpened(with member: Member) { suspicions[member] = nil }
+    func onSessionOpened(with member: Member) { suspicions.byLeader[member] = nil }
     func onRefused() { isCheckDue = true }
-    func onOwnPause() { suspicions.removeAll() }
+    func onOwnPause() { suspicions.byLeader.removeAll() }
 
     /// Checks the leaders that this node follows. A shard's first living follower proposes itself at once, the others later by
     /// rank. No member is sealed until a majority agrees that the leader is silent.
@@ -33,13 +36,13 @@ package final class Failover: ReplicationPart {
         let isDue: Bool = now >= nextCheckAt
         if isDue { nextCheckAt = now + settings.failoverAfter }
         isCheckDue = false
-        guard isDue || isAnyLost || !suspicions.isEmpty else { return }
+        guard isDue || isAnyLost || !suspicions.byLeader.isEmpty else { return }
         var lost: Set<Member> = []
         for leader in replicator.configurations.led.leaders where leader != me {
             guard let since = lostSince(leader) else { continue }
             if failOver(from: leader, since: since) { lost.insert(leader) }
         }
-        suspicions = suspicions.filter { lost.contains($0.key) || lostSince($0.key) != nil }
+        suspicions.byLeader = suspicions.byLeader.filter { lost.contains($0.key) || lostSince($0.key) != nil }
         for suspect in lost.sorted() { poll(about: suspect) }
     }
 
@@ -51,10 +54,10 @@ package final class Failover: ReplicationPart {
         for shard in replicator.configurations.led.shards(of: leader) {
             let replica = replica(shard)
             guard !replica.isSealed, replica.proposer.proposal == nil, replica.isComplete, replica.isMember(me) else { continue }
-            if !isAny, !suspects(leader) { suspicions[leader] = LeaderSuspicion(since: since) }
+            if !isAny, !suspicions.contains(leader) { suspicions.byLeader[leader] = LeaderSuspicion(since: since) }
             isAny = true
             // Shards with waiting requests go first, then those with data, then empty ones.
-            if awaited.contains(shard) {
+            if suspicions.awaited.contains(shard) {
                 failOverIfAgreed(replica, from: leader)
             } else if replica.keys > 0 || replica.log.count > 0 {
                 later.append(replica)
@@ -63,7 +66,7 @@ package final class Failover: ReplicationPart {
             }
         }
         for replica in later { failOverIfAgreed(replica, from: leader) }
-        if paxos.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: leader) } }
+        if budget.waiting.isEmpty { for replica in last { failOverIfAgreed(replica, from: leader) } }
         return isAny
     }
 
@@ -85,8 +88,10 @@ package final class Failover: ReplicationPart {
     private func poll(about suspect: Member) {
         // Every answer triggers another check, so polls need a minimum interval.
         let pause = max(settings.failoverRankDelay, Self.pollIntervalMin)
-        guard let suspicion = suspicions[suspect], suspicion.lastPoll.map({ now.since($0) >= pause }) ?? true else { return }
-        suspicions[suspect]?.lastPoll = now
+        guard let suspicion = suspicions.byLeader[suspect], suspicion.lastPoll.map({ now.since($0) >= pause }) ?? true else {
+            return
+        }
+        suspicions.byLeader[suspect]?.lastPoll = now
         for node in replicator.connectedPeers where node != suspect.node { send(.poll(suspect: suspect), to: node) }
     }
 
@@ -98,20 +103,49 @@ package final class Failover: ReplicationPart {
     }
 
     func onPollAnswer(_ suspect: Member, heard: Bool, from node: NodeID) {
-        guard suspects(suspect) else { return }
-        suspicions[suspect]?.agreed[node] = heard ? nil : now
+        guard suspicions.contains(suspect) else { return }
+        suspicions.byLeader[suspect]?.agreed[node] = heard ? nil : now
         if !heard { isCheckDue = true }
     }
 
-    func failOverIfAgreed(_ replica: Replica, from leader: Member) {
-        guard let configuration = replica.configuration, let suspicion = suspicions[leader], now >= replica.proposer.nextAt,
+    /// Proposes a successor for a shard whose leader is lost, or that a failed proposal has left sealed.
+    func step(_ replica: Replica) {
+        guard replica.isMember(me), let configuration = replica.configuration else { return }
+        if replica.proposer.proposal != nil {
+            watch(replica)
+            if replica.proposer.isOverdue(now: now, settings) { paxos.giveUpProposal(of: replica) }
+            return
+        }
+        let heardSealed = replica.leadership?.heardSealed.map { now.since($0) > settings.sealedPatience }
+        if !replica.isSealed, configuration.primary != me, suspicions.contains(configuration.primary) {
+            failOverIfAgreed(replica, from: configuration.primary)
+        }
+        let mustReopen: Bool = replica.mustReopen || replica.isRetired && replica.leadership != nil
+        guard mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
+        // After a start, 16,384 shards may be waiting. `scheduleWaiting` steps each in its turn, so they need no step in every
+        // tick.
+        if budget.startsLeft == 0, budget.waiting.contains(replica.shard) { return }
+        watch(replica)
+        guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,
+            replicator.reachesMajority(of: configuration)
+        else {
+            return
+        }
+        if replica.isSealed || mustReopen || heardSealed == true {
+            paxos.propose(successors(of: configuration), for: replica)
+        }
+    }
+
+    private func failOverIfAgreed(_ replica: Replica, from leader: Member) {
+        guard let configuration = replica.configuration, let suspicion = suspicions.byLeader[leader],
+            now >= replica.proposer.nextAt,
             suspicion.allowsFailover(of: configuration, by: me, now: now, settings, isAlive: isAlive)
         else { return }
         paxos.propose(successors(of: configuration), for: replica)
     }
 
     /// The same members with a living leader first.
-    func successors(of configuration: Configuration) -> [Member] {
+    private func successors(of configuration: Configuration) -> [Member] {
         let leader: Member
         if replicator.isStopping || fitness.isDegraded(me.node), configuration.primary == me {
             leader = configuration.members.first { $0 != me && isAlive($0) && !fitness.isDegraded($0.node) } ?? me
@@ -125,16 +159,16 @@ package final class Failover: ReplicationPart {
 
     /// A local request is waiting for `shard` to have a reachable leader.
     package func awaitLeader(of shard: ShardID) {
-        guard let leader = replica(shard).primary, leader != me, !awaited.contains(shard) else { return }
-        awaited.insert(shard)
+        guard let leader = replica(shard).primary, leader != me, !suspicions.awaited.contains(shard) else { return }
+        suspicions.awaited.insert(shard)
         guard let successor = firstFollower(of: replica(shard)), successor != me else { return }
         unsentAwaited[successor.node, default: []].append(shard)
     }
 
     /// Requests are waiting at another node, which expects this node to lead these shards next.
     func onAwaited(_ shards: [ShardID]) {
-        for shard in shards where replica(shard).configuration != nil { awaited.insert(shard) }
-        if !suspicions.isEmpty { isCheckDue = true }
+        for shard in shards where replica(shard).configuration != nil { suspicions.awaited.insert(shard) }
+        if !suspicions.byLeader.isEmpty { isCheckDue = true }
     }
 
     /// Once a turn, for the shards that became awaited in it.

@@ -9,23 +9,22 @@ import TorcWire
 /// `Acceptor` and `Proposer` have the rules. This type connects them to the log, the disk and the other nodes.
 ///
 /// Sources: Lamport, Paxos Made Simple, 2001. The value carries a base, as in Vertical Paxos (Lamport, Malkhi, Zhou, 2009).
-package final class Paxos: ReplicationPart {
-    /// The number of open proposals, at most `proposalsMax`.
-    private(set) var activeCount: Int = 0
-    /// At most `startsPerTurnMax`. A leader's proposals without a prepare phase do not count.
-    private var startsInTurn: Int = 0
-    /// The shards whose proposals are held back by these two limits.
-    private(set) var waiting: ShardSet = ShardSet()
+package final class Paxos: OwnedByReplicator {
+    package let link: ReplicatorLink
+    private let confirmations: Confirmations
+    private let spreader: ConfigurationSpreader
+    private let suspicions: Suspicions
+    private let budget: ChangeBudget
+    private let epochs: Epochs
+    private let adopter: ConfigurationAdopter
+    private let mergeRules: MergeRules
 
-    private var startsLeft: Int { max(0, min(settings.proposalsMax - activeCount, settings.startsPerTurnMax - startsInTurn)) }
-
-    func beginTurn() { startsInTurn = 0 }
-
-    /// Schedules a step for the shards whose proposals may start now.
-    func scheduleWaiting() {
-        for _ in 0..<min(startsLeft, waiting.count) {
-            if let shard = waiting.removeFirst(preferring: failover.awaited) { attend(replica(shard)) }
-        }
+    init(
+        _ link: ReplicatorLink, _ confirmations: Confirmations, _ spreader: ConfigurationSpreader, _ suspicions: Suspicions,
+        _ budget: ChangeBudget, _ epochs: Epochs, _ adopter: ConfigurationAdopter, _ mergeRules: MergeRules
+    ) {
+        (self.link, self.confirmations, self.spreader, self.suspicions) = (link, confirmations, spreader, suspicions)
+        (self.budget, self.epochs, self.adopter, self.mergeRules) = (budget, epochs, adopter, mergeRules)
     }
 
     // MARK: Proposing
@@ -34,9 +33,7 @@ package final class Paxos: ReplicationPart {
     /// - Parameter lost: in a forced reconfiguration, the members that the operator has given up.
     func propose(_ members: [Member], for replica: Replica, lost: [Member] = []) {
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard startsLeft > 0 else { return waiting.insert(replica.shard) }
-        startsInTurn += 1
-        activeCount += 1
+        guard budget.admitProposal(for: replica, hasPreparePhase: true) else { return }
         let ballot = replica.proposer.begin(
             members, after: configuration, lost: lost, quorum: quorum(of: configuration, lost: lost), by: me,
             above: replica.acceptor.promised, now: now)
@@ -50,7 +47,7 @@ package final class Paxos: ReplicationPart {
 
     private func mayPropose(_ members: [Member], for replica: Replica) -> Bool {
         replica.isComplete && replica.isMember(me) && replica.proposer.proposal == nil && replica.epoch < EpochBudget.lastEpoch
-            && merger.mayVote(in: replica) && members.count <= Configuration.membersMax && areDistinct(members)
+            && mergeRules.mayVote(in: replica) && members.count <= Configuration.membersMax && areDistinct(members)
     }
 
     private func areDistinct(_ members: [Member]) -> Bool {
@@ -63,12 +60,11 @@ package final class Paxos: ReplicationPart {
     func proposeAsLeader(_ members: [Member], for replica: Replica, _ leadership: Leadership) {
         guard !leadership.hasProposed else { return propose(members, for: replica) }
         guard let configuration = replica.configuration, mayPropose(members, for: replica) else { return }
-        guard activeCount < settings.proposalsMax else { return waiting.insert(replica.shard) }
+        guard budget.admitProposal(for: replica, hasPreparePhase: false) else { return }
         leadership.hasProposed = true
-        activeCount += 1
         watch(replica)
         let value: Configuration =
-            merger.union(into: replica, leadership)
+            mergeRules.union(into: replica, leadership)
             ?? configuration.successor(members: members, base: replica.log.position, reshaping: leadership.reshaping)
         let ballot = replica.proposer.begin(value, quorum: quorum(of: configuration, lost: []), byLeader: me, now: now)
         let accept = Accept(shard: replica.shard, epoch: replica.epoch, ballot: ballot, value: value, holder: me)
@@ -109,14 +105,14 @@ package final class Paxos: ReplicationPart {
         guard let configuration = replica.configuration, let proposal = replica.proposer.proposal else { return nil }
         let bound = has(.ignoreAcceptedValues) ? nil : promises.bound
         guard proposal.lost.isEmpty else {
-            let repaired = forced.rules.successor(
+            let repaired = replicator.recoveryRules.successor(
                 of: configuration, by: proposal, bound: bound, furthest: base, source: replica.recoverySource,
                 above: replica.repairFloor)
             if repaired == nil { notice(.error("epoch \(configuration.epoch) is too high for another repair")) }
             return repaired
         }
         // Only a node that has the parts of a union could enter it.
-        return bound.map { merger.holdsDonors(of: $0) ? $0 : nil }
+        return bound.map { mergeRules.holdsDonors(of: $0) ? $0 : nil }
             ?? configuration.successor(members: proposal.members, base: base)
     }
 
@@ -128,8 +124,8 @@ package final class Paxos: ReplicationPart {
         replica.leadership?.flow(to: member)?.accepted = proposal.ballot
         guard let value = proposal.decided else { return }
         let former = replica.leadership?.flows.filter { $0.accepted == proposal.ballot && !$0.isAhead }.map(\.member) ?? []
-        guard !value.changesShape else { return reshaper.onDecided(value) }
-        epochs.adopt(value)
+        guard !value.changesShape else { return adopter.onDecided(value) }
+        adopter.adopt(value)
         spreader.spread(value, of: replica.shard)
         spreader.forgetIntroduction(replica.shard)
         epochs.countAcceptors(former, of: replica)
@@ -140,16 +136,10 @@ package final class Paxos: ReplicationPart {
         if rejection.epoch == replica.epoch, replica.proposer.onRejection(rejection) { giveUpProposal(of: replica) }
     }
 
-    private func giveUpProposal(of replica: Replica) {
-        endProposal(of: replica)
+    func giveUpProposal(of replica: Replica) {
+        budget.endProposal(of: replica)
         replica.proposer.fail(now: now, settings, using: &replicator.random)
         watch(replica)
-    }
-
-    func endProposal(of replica: Replica) {
-        guard replica.proposer.proposal != nil else { return }
-        replica.proposer.end()
-        activeCount -= 1
     }
 
     // MARK: Promising and accepting
@@ -159,10 +149,11 @@ package final class Paxos: ReplicationPart {
         guard prepare.epoch == replica.epoch else {
             return spreader.reconcile(replica, epoch: prepare.epoch, with: node)
         }
-        guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax, merger.mayVote(in: replica) else {
+        guard replica.isComplete, replica.isMember(me), prepare.ballot.round < Ballot.roundMax, mergeRules.mayVote(in: replica)
+        else {
             return
         }
-        if let leader = replica.configuration?.primary { failover.noteProgress(from: leader) }
+        if let leader = replica.configuration?.primary { suspicions.noteProgress(from: leader, now: now) }
         guard !hasRejected(prepare.ballot, of: replica, from: node) else { return }
         seal(replica, for: prepare.ballot)
         let promise = Promise(
@@ -200,8 +191,8 @@ package final class Paxos: ReplicationPart {
             return spreader.reconcile(replica, epoch: accept.epoch, with: node)
         }
         guard let configuration = replica.configuration, replica.isMember(me),
-            forced.rules.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
-            merger.mayVote(in: replica), merger.holdsDonors(of: accept.value),
+            replicator.recoveryRules.mayFollow(accept.value, configuration), accept.ballot.round < Ballot.roundMax,
+            mergeRules.mayVote(in: replica), mergeRules.holdsDonors(of: accept.value),
             !hasRejected(accept.ballot, of: replica, from: node)
         else { return }
         // A member may accept only if it durably holds the shard up to the base.
@@ -233,30 +224,10 @@ package final class Paxos: ReplicationPart {
         if let accept = replica.acceptor.takeParked() { onAccept(accept, from: accept.ballot.proposer.node) }
     }
 
-    func step(_ replica: Replica) {
-        guard replica.isMember(me), let configuration = replica.configuration else { return }
-        if replica.proposer.proposal != nil {
-            watch(replica)
-            if replica.proposer.isOverdue(now: now, settings) { giveUpProposal(of: replica) }
-            return
-        }
-        let heardSealed = replica.leadership?.heardSealed.map { now.since($0) > settings.sealedPatience }
-        if !replica.isSealed, configuration.primary != me, failover.suspects(configuration.primary) {
-            failover.failOverIfAgreed(replica, from: configuration.primary)
-        }
-        let mustReopen: Bool = replica.mustReopen || replica.isRetired && replica.leadership != nil
-        guard mustReopen || replica.isSealed || replica.leadership?.heardSealed != nil else { return }
-        // After a start, 16,384 shards may be waiting. `scheduleWaiting` steps each in its turn, so they need no step in every
-        // tick.
-        if startsLeft == 0, waiting.contains(replica.shard) { return }
-        watch(replica)
-        guard now >= replica.proposer.nextAt, replica.isComplete, !replicator.isOnTrial,
-            replicator.reachesMajority(of: configuration)
-        else {
-            return
-        }
-        if replica.isSealed || mustReopen || heardSealed == true {
-            propose(failover.successors(of: configuration), for: replica)
+    /// Votes on the proposals that have waited for the end of a lease.
+    func resumeHeldAccepts() {
+        for accept in confirmations.takeDueAccepts() where accept.epoch == replica(accept.shard).epoch {
+            onAccept(accept, from: accept.ballot.proposer.node)
         }
     }
 }

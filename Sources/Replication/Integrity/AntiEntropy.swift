@@ -8,7 +8,12 @@ import TorcWire
 ///
 /// An outvoted member, even the leader, is repaired from another. If no digest has a majority, the shard stops and all members
 /// scrub it, so that a corrupt copy detects itself.
-final class AntiEntropy: ReplicationPart {
+final class AntiEntropy: OwnedByReplicator {
+    let link: ReplicatorLink
+    private let integrity: Integrity
+
+    init(_ link: ReplicatorLink, _ integrity: Integrity) { (self.link, self.integrity) = (link, integrity) }
+
     // MARK: At the leader
 
     /// Must follow the turn's stream.
@@ -86,7 +91,7 @@ final class AntiEntropy: ReplicationPart {
             // The leader's copy may be the corrupt one. The members then outvote it, so wait for a second mismatch.
             guard own != report, replica.isDisputed else {
                 integrity.mark(replica, isDisputed: own != report)
-                return own != report ? scrubber.prioritize(replica) : ()
+                return own != report ? integrity.requestScrub(of: replica) : ()
             }
             return integrity.markCorrupt(
                 replica, "has digest \(own.digest) here, and \(report.digest) at its primary \(member.node)")
@@ -98,7 +103,7 @@ final class AntiEntropy: ReplicationPart {
             .contradiction(
                 "slot \(report.shard) has digest \(own.digest) here at \(report.position), and \(report.digest) at its "
                     + "primary \(member.node)"))
-        scrubber.prioritize(replica)
+        integrity.requestScrub(of: replica)
     }
 
     /// This copy was outvoted. The order is ignored if the copy has since been repaired or found equal: repairing an intact copy
@@ -122,11 +127,11 @@ final class AntiEntropy: ReplicationPart {
 /// copy (`chooseCopy`).
 extension AntiEntropy {
     private func dispute(_ replica: Replica, _ votes: DigestVotes) {
-        scrubber.prioritize(replica)
+        integrity.requestScrub(of: replica)
         replica.nextDigestCheckAt = min(replica.nextDigestCheckAt, now + settings.pullTimeout)
         guard !replica.isDisputed else { return }
         integrity.mark(replica, isDisputed: true)
-        notice(.contradiction(disputeReason(replica)))
+        notice(.contradiction(integrity.disputeReason(replica)))
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
 
@@ -136,20 +141,5 @@ extension AntiEntropy {
         integrity.mark(replica, isDisputed: false)
         notice(.warning("slot \(replica.shard) goes on: a majority of its copies has the same digest again"))
         if replica.leadership != nil { delegate?.onResume(of: replica) }
-    }
-
-    func disputeReason(_ replica: Replica) -> String {
-        "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
-            + "(\(describeVotes(replica))); see REPAIR"
-    }
-
-    /// Each member's digest, as far as the leader knows.
-    func describeVotes(_ replica: Replica) -> String {
-        let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
-        let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
-            let digest = replica.votes?.digest(of: member)
-            return digest.map { "digest \($0) at \(member.node)" } ?? "none known of \(member.node)"
-        }
-        return ([own] + others).joined(separator: ", ")
     }
 }

@@ -13,7 +13,15 @@ import TorcWire
 ///
 /// A slot's tally describes the correct table, so repairs update it only for missed patches. At the slot's end it is replaced by the
 /// recount, which differs if a corrupt entry had been overwritten.
-final class CopyRepairer: ReplicationPart {
+final class CopyRepairer: OwnedByReplicator {
+    let link: ReplicatorLink
+    private let integrity: Integrity
+    private let copier: Copier
+
+    init(_ link: ReplicatorLink, _ integrity: Integrity, _ copier: Copier) {
+        (self.link, self.integrity, self.copier) = (link, integrity, copier)
+    }
+
     func step(_ replica: Replica) {
         guard replica.isCorrupt else { return }
         watch(replica)

@@ -10,9 +10,17 @@ import TorcWire
 ///
 /// A corrupt copy still keeps its log, acknowledges and votes, since these depend only on the log. It answers no read, computes no
 /// write and supplies no table.
-package final class Integrity: ReplicationPart {
+package final class Integrity: OwnedByReplicator {
     /// Shards in which an entry has just failed its checksum.
     private var corruptShards: [ShardID] = []
+    /// The shards that the `Scrubber` reads before all others.
+    var urgentScrubs: ShardSet = ShardSet()
+
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink) { self.link = link }
+
+    func requestScrub(of replica: Replica) { if replica.scrub == nil, !replica.isCorrupt { urgentScrubs.insert(replica.shard) } }
 
     func markCorrupt(_ replica: Replica, _ what: String) {
         guard !replica.isCorrupt else { return }
@@ -24,7 +32,7 @@ package final class Integrity: ReplicationPart {
         // Waiting reads may have seen corrupt data, and must run again.
         delegate?.onConfirmationsChanged()
         replica.scrub = nil
-        scrubber.deprioritize(replica.shard)
+        urgentScrubs.remove(replica.shard)
         attend(replica)
         if replica.leadership != nil { delegate?.onSuspend(of: replica) }
     }
@@ -55,7 +63,22 @@ package final class Integrity: ReplicationPart {
     /// Explains to the operator why the shard is stopped; nil if it is not.
     package func stopReason(_ replica: Replica) -> String? {
         guard replica.isCorrupt || replica.isDisputed else { return nil }
-        return replica.isCorrupt ? corruptionReason(replica) : antiEntropy.disputeReason(replica)
+        return replica.isCorrupt ? corruptionReason(replica) : disputeReason(replica)
+    }
+
+    func disputeReason(_ replica: Replica) -> String {
+        "slot \(replica.shard) is stopped: its copies differ, and no digest has a majority "
+            + "(\(describeVotes(replica))); see REPAIR"
+    }
+
+    /// Each member's digest, as far as the leader knows.
+    func describeVotes(_ replica: Replica) -> String {
+        let own = "digest \(replica.votes?.digest ?? replica.tally.digest) at \(me.node)"
+        let others = (replica.configuration?.members ?? []).filter { $0 != me }.map { member in
+            let digest = replica.votes?.digest(of: member)
+            return digest.map { "digest \($0) at \(member.node)" } ?? "none known of \(member.node)"
+        }
+        return ([own] + others).joined(separator: ", ")
     }
 
     private func corruptionReason(_ replica: Replica) -> String {

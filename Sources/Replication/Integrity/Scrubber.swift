@@ -7,7 +7,7 @@ import TorcWire
 ///
 /// Every write updates its shard's tally. The scrub reads all entries again and recomputes the tally. If the two differ, the table
 /// has changed without a write, and the copy is corrupt. A round visits each shard once; urgent shards go first.
-final class Scrubber: ReplicationPart {
+final class Scrubber: OwnedByReplicator {
     /// The cost of a seek, in equivalent bytes read.
     private static let seekCost = 1_024
     /// A late tick earns credit for at most this long. Catching up in full would make its turn too long.
@@ -18,12 +18,17 @@ final class Scrubber: ReplicationPart {
     /// The index of the shard that the round has reached.
     private var cursor: Int = 0
     private var nextRoundAt: Instant
-    private var urgent: ShardSet = ShardSet()
 
-    init(_ settings: ReplicatorSettings, now: Instant) { nextRoundAt = now + settings.scrubInterval }
+    let link: ReplicatorLink
+    private let integrity: Integrity
+
+    init(_ link: ReplicatorLink, _ integrity: Integrity, _ settings: ReplicatorSettings, now: Instant) {
+        (self.link, self.integrity) = (link, integrity)
+        nextRoundAt = now + settings.scrubInterval
+    }
 
     /// True between two rounds.
-    var isIdle: Bool { urgent.isEmpty && cursor == ShardID.count || settings.scrubBytesPerSecond == 0 }
+    var isIdle: Bool { integrity.urgentScrubs.isEmpty && cursor == ShardID.count || settings.scrubBytesPerSecond == 0 }
 
     /// Reads as much as the rate allows for the time since the last tick.
     func scrubSome(after elapsed: Duration) {
@@ -38,19 +43,11 @@ final class Scrubber: ReplicationPart {
         }
     }
 
-    /// Scrubs the shard before all others.
-    func prioritize(_ replica: Replica) {
-        guard replica.scrub == nil, !replica.isCorrupt else { return }
-        urgent.insert(replica.shard)
-    }
-
-    func deprioritize(_ shard: ShardID) { urgent.remove(shard) }
-
     /// Skips the shards that cannot be scrubbed now. Returns nil between two rounds.
     private func nextShard() -> ShardID? {
-        while let shard = urgent.first(where: { _ in true }) {
+        while let shard = integrity.urgentScrubs.first(where: { _ in true }) {
             if mayScrub(shard) { return shard }
-            urgent.remove(shard)
+            integrity.urgentScrubs.remove(shard)
         }
         while cursor < ShardID.count {
             if let shard = ShardID(cursor), mayScrub(shard) { return shard }
@@ -94,8 +91,8 @@ final class Scrubber: ReplicationPart {
         let kept: Tally = replica.tally(of: tally.slot)
         if tally == kept, let next = replica.nextSlot(after: tally.slot) { return replica.scrub?.begin(next) ?? () }
         replica.scrub = nil
-        if cursor == replica.shard.index, !urgent.contains(replica.shard) { cursor += 1 }
-        urgent.remove(replica.shard)
+        if cursor == replica.shard.index, !integrity.urgentScrubs.contains(replica.shard) { cursor += 1 }
+        integrity.urgentScrubs.remove(replica.shard)
         if tally != kept { integrity.onMiscount(of: replica, found: tally.digest, expected: kept.digest) }
     }
 }

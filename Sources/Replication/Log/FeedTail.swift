@@ -4,7 +4,7 @@ import TorcModel
 /// all nodes have restarted (docs/design/feed.md#restarts).
 ///
 /// It only delays trimming, and yields to a full `Backlog`.
-package final class FeedTail: ReplicationPart {
+package final class FeedTail: OwnedByReplicator {
     /// This much stays whoever has stored it. Entries that are still in a log at a checkpoint are written to RocksDB, so it is small.
     private static let bytesMin: Int = 4 << 20
     /// Entries leave the tail in steps of this size, so that each shard trims many at once and can prefetch them.
@@ -14,6 +14,10 @@ package final class FeedTail: ReplicationPart {
     private var entries: Backlog?
     /// By shard index, the last entry that has left the tail.
     private var released: [Version] = []
+
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink) { self.link = link }
 
     /// It is stored in each shard's record, so it outlasts a restart.
     package var isKept: Bool { entries != nil }

@@ -8,9 +8,14 @@ import TorcStore
 ///
 /// A partial copy may be ahead of its log, so it skips any other patch, and its digest is checked when it is complete. In a whole copy such a
 /// patch means that the record is corrupt.
-final class PatchApplier: ReplicationPart {
+final class PatchApplier: OwnedByReplicator {
     /// Holds any value that has no digest.
     private let buffer: UnsafeMutableRawBufferPointer = .allocate(byteCount: Limits.largeValueBytes, alignment: 8)
+
+    let link: ReplicatorLink
+    private let integrity: Integrity
+
+    init(_ link: ReplicatorLink, _ integrity: Integrity) { (self.link, self.integrity) = (link, integrity) }
 
     deinit { buffer.deallocate() }
 

@@ -11,7 +11,7 @@ import TorcWire
 ///
 /// Invariant: a leader names a shard in its answer only if a majority has confirmed it since the question came, and if all that was
 /// committed until then has already left on the same connection.
-package final class ReadReplicas: ReplicationPart {
+package final class ReadReplicas: OwnedByReplicator {
     private struct Question {
         let node: NodeID
         let askedAt: UInt64
@@ -29,7 +29,13 @@ package final class ReadReplicas: ReplicationPart {
     /// Sent after the streams of the turn.
     private var answers: [(NodeID, Freshness)] = []
 
-    init(_ settings: ReplicatorSettings) { copyAges = settings.readerLagMax.map { _ in CopyAges() } }
+    package let link: ReplicatorLink
+    private let confirmations: Confirmations
+
+    init(_ link: ReplicatorLink, _ confirmations: Confirmations, _ settings: ReplicatorSettings) {
+        (self.link, self.confirmations) = (link, confirmations)
+        copyAges = settings.readerLagMax.map { _ in CopyAges() }
+    }
 
     var hasQuestions: Bool { !questions.isEmpty || !answers.isEmpty }
 

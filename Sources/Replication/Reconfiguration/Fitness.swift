@@ -5,7 +5,7 @@ import TorcModel
 /// planned changes do not wait for it.
 ///
 /// Invariant: a verdict only decides what is proposed, and when. No vote, acknowledgement or commit depends on it.
-package final class Fitness: ReplicationPart {
+package final class Fitness: OwnedByReplicator {
     package struct Verdict: Equatable {
         package var degraded: Set<NodeID> = []
         /// The nodes that were degraded or silent too recently to lead.
@@ -20,16 +20,21 @@ package final class Fitness: ReplicationPart {
     private var verdict: Verdict = Verdict()
     private var degradedSince: [NodeID: Instant] = [:]
 
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink) { self.link = link }
+
     package var isAnyDegraded: Bool { !degradedSince.isEmpty }
     package func isDegraded(_ node: NodeID) -> Bool { isAnyDegraded && degradedSince[node] != nil }
     package func mayLead(_ node: NodeID) -> Bool { !isDegraded(node) && !verdict.onProbation.contains(node) }
 
-    package func onVerdict(_ new: Verdict) {
-        guard new != verdict, !has(.ignoreDegradedNodes) else { return }
+    /// - Returns: true if anything has changed.
+    func adopt(_ new: Verdict) -> Bool {
+        guard new != verdict, !has(.ignoreDegradedNodes) else { return false }
         verdict = new
         degradedSince = Dictionary(uniqueKeysWithValues: new.degraded.map { ($0, degradedSince[$0] ?? now) })
         for replica in replicator.configuredReplicas where replica.leadership != nil { replicator.agenda.review(replica.shard) }
-        capacity.reconsider()
+        return true
     }
 
     /// Whether a leader should not hand over to that member, since it can stay, or a better member can follow it.

@@ -52,7 +52,7 @@ extension ForcedReconfiguration {
         guard replica.recoverySource == me,
             let value = rules.successor(of: configuration, base: replica.log.position, above: replica.repairFloor)
         else { return }
-        epochs.adopt(value)
+        adopter.adopt(value)
         spreader.spread(value, of: replica.shard)
     }
 }

@@ -5,7 +5,7 @@ import TorcStore
 import TorcWire
 
 /// REPAIR: reports the shards that have lost their majority for good, and carries out the operator's orders (`RecoveryRules`).
-package final class ForcedReconfiguration: ReplicationPart {
+package final class ForcedReconfiguration: OwnedByReplicator {
     /// Until this time, the orders are repeated to every node that connects.
     private var repeatsOrdersUntil = Instant.zero
 
@@ -14,7 +14,23 @@ package final class ForcedReconfiguration: ReplicationPart {
     private static let orderLifetimePerShard = Duration.milliseconds(20)
     private static let repetitionMax = Duration.seconds(10)
 
-    var rules: RecoveryRules { RecoveryRules(me: me, isLost: replicator.isLost) }
+    package let link: ReplicatorLink
+    let spreader: ConfigurationSpreader
+    let integrity: Integrity
+    let copier: Copier
+    private let budget: ChangeBudget
+    let adopter: ConfigurationAdopter
+    private let paxos: Paxos
+
+    init(
+        _ link: ReplicatorLink, _ spreader: ConfigurationSpreader, _ integrity: Integrity, _ copier: Copier,
+        _ budget: ChangeBudget, _ adopter: ConfigurationAdopter, _ paxos: Paxos
+    ) {
+        (self.link, self.spreader, self.integrity, self.copier, self.budget) = (link, spreader, integrity, copier, budget)
+        (self.adopter, self.paxos) = (adopter, paxos)
+    }
+
+    var rules: RecoveryRules { replicator.recoveryRules }
 
     package func hasLostMajority(_ configuration: Configuration) -> Bool { rules.isNeeded(by: configuration) }
 
@@ -104,7 +120,7 @@ package final class ForcedReconfiguration: ReplicationPart {
         // An order for all shards holds for minutes. Those that are repaired, or wait for their turn, must not cost every tick.
         let isRepaired: Bool =
             replica.repairOrder.map { $0.item.epoch < replica.epoch } == true && !hasLostMajority(configuration)
-        guard !isRepaired, !paxos.waiting.contains(replica.shard) else { return }
+        guard !isRepaired, !budget.waiting.contains(replica.shard) else { return }
         watch(replica)
         let lost = rules.lostMembers(of: configuration)
         let left = configuration.members.filter { !lost.contains($0) }

@@ -5,10 +5,9 @@ import TorcStore
 import TorcWire
 
 /// Moves each shard that this node leads towards its targets: invites learners, closes the shard, and proposes the next members.
-package final class Reconfigurer: ReplicationPart {
+package final class Reconfigurer: OwnedByReplicator {
     /// Shards close in batches, at most this many at a time, with pauses in which clients are served.
     private(set) var closingMax: Int
-    private(set) var closingCount: Int = 0
     private var batches: Batches
     private var waiting: ShardSet = ShardSet()
     /// The shards that have closed in order to shrink, and wait to hear from their remaining members.
@@ -16,24 +15,42 @@ package final class Reconfigurer: ReplicationPart {
     private var use: ClientUse
     private var sweepRound: ShardCursor = ShardCursor()
 
-    init(_ settings: ReplicatorSettings, now: Instant) {
+    package let link: ReplicatorLink
+    let fitness: Fitness
+    private let capacity: Capacity
+    private let loading: DataLoading
+    private let confirmations: Confirmations
+    private let antiEntropy: AntiEntropy
+    private let supplier: Supplier
+    private let budget: ChangeBudget
+    private let epochs: Epochs
+    private let mergeRules: MergeRules
+    private let paxos: Paxos
+
+    init(
+        _ link: ReplicatorLink, _ fitness: Fitness, _ capacity: Capacity, _ loading: DataLoading, _ confirmations: Confirmations,
+        _ antiEntropy: AntiEntropy, _ supplier: Supplier, _ budget: ChangeBudget, _ epochs: Epochs, _ mergeRules: MergeRules,
+        _ paxos: Paxos, _ settings: ReplicatorSettings, now: Instant
+    ) {
+        (self.link, self.fitness, self.capacity, self.loading) = (link, fitness, capacity, loading)
+        (self.confirmations, self.antiEntropy, self.supplier, self.budget) = (confirmations, antiEntropy, supplier, budget)
+        (self.epochs, self.mergeRules, self.paxos) = (epochs, mergeRules, paxos)
         use = ClientUse(now: now)
         closingMax = settings.closingMax
         batches = Batches(size: settings.closingMax, rate: settings.changeRate)
     }
 
     var isIdle: Bool { waiting.isEmpty && batches.isIdle }
-    var nextBatchAt: Instant? { !waiting.isEmpty && closingCount <= closingMax / 2 ? batches.nextAt : nil }
+    var nextBatchAt: Instant? { !waiting.isEmpty && budget.closingCount <= closingMax / 2 ? batches.nextAt : nil }
 
     /// Schedules a step for the shards that may close now.
     func scheduleWaiting() {
-        batches.begin(now: now, underWay: closingCount, waiting: waiting.count)
+        batches.begin(now: now, underWay: budget.closingCount, waiting: waiting.count)
         for _ in 0..<min(batches.left, waiting.count) {
             if let shard = waiting.removeFirst() { attend(replica(shard)) }
         }
     }
 
-    func endClosing() { closingCount -= 1 }
     func endTurn() { batches.endTurn() }
     func onConfirmation() { if !unconfirmed.isEmpty { for shard in unconfirmed.take() { attend(replica(shard)) } } }
 
@@ -115,7 +132,7 @@ package final class Reconfigurer: ReplicationPart {
         guard now >= leadership.nextPlanAt else { return watch(replica) }
         // `scheduleWaiting` steps the shard again. Thousands may be waiting, too many to step in every tick.
         // A split or merge may have taken the room that the batch was given.
-        guard closingCount < closingMax || has(.closeBesideReshaping), batches.admit() else {
+        guard budget.closingCount < closingMax || has(.closeBesideReshaping), batches.admit() else {
             return waiting.insert(replica.shard)
         }
         close(leadership, next: next)
@@ -135,7 +152,7 @@ package final class Reconfigurer: ReplicationPart {
         let since: Instant = leadership.splitWantedSince ?? now
         leadership.splitWantedSince = since
         guard let present = replica.configuration?.members, now >= leadership.nextPlanAt, !replicator.isStopping,
-            closingCount < closingMax, !replica.spansRing || now.since(since) >= settings.splitNotice,
+            budget.closingCount < closingMax, !replica.spansRing || now.since(since) >= settings.splitNotice,
             delegate?.delaysTransfer(of: replica) != true,
             mayReshape(replica, leadership, awaitsAll: now.since(since) < Self.splitPatience)
         else { return }
@@ -158,7 +175,7 @@ package final class Reconfigurer: ReplicationPart {
 
     /// Stops new writes. `stepClosing` proposes the change once the pending ones are committed.
     func close(_ leadership: Leadership, next: [Member], for reshaping: Reshaping? = nil) {
-        closingCount += 1
+        budget.closingCount += 1
         leadership.phase = .closing(next: next, since: now)
         leadership.reshaping = reshaping
         if reshaping != nil { attend(leadership.replica) }
@@ -183,7 +200,7 @@ package final class Reconfigurer: ReplicationPart {
             standing.insert(.isReady)
             let planner: Planner = planner(for: replica)
             if replicator.peers[member.node]?.isStopping != true, !awaitsDigest(of: member, in: replica),
-                !replicator.loading.shouldPassOver(flow, of: leadership, mustYield: planner.isStopping),
+                !loading.shouldPassOver(flow, of: leadership, mustYield: planner.isStopping),
                 !fitness.shouldPassOver(member, of: leadership, mustYield: planner.isStopping || !planner.wanted.contains(me))
             {
                 standing.insert(.mayLead)
@@ -214,11 +231,11 @@ package final class Reconfigurer: ReplicationPart {
         guard replica.proposer.proposal == nil, !replica.isSealed else { return }
         if next.count < replica.memberCount, !wereHeard(next, since: since) {
             unconfirmed.insert(replica.shard)
-        } else if isSettled(next, replica, leadership), merger.areDonorsReady(for: leadership, closedFor: now.since(since)) {
+        } else if isSettled(next, replica, leadership), mergeRules.areDonorsReady(for: leadership, closedFor: now.since(since)) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
         }
         guard now.since(since) > settings.closingTimeout else { return }
-        endClosing()
+        budget.closingCount -= 1
         leadership.phase = .open
         leadership.reshaping = nil
         leadership.nextPlanAt = now + settings.closingTimeout
@@ -259,7 +276,7 @@ package final class Reconfigurer: ReplicationPart {
     func noteUse() { use.note(store.durable &+ confirmations.roundsForReads, now: now) }
 
     /// Whether any shard is closing, or waiting to close.
-    package var isTransferring: Bool { closingCount > 0 || !waiting.isEmpty }
+    package var isTransferring: Bool { budget.closingCount > 0 || !waiting.isEmpty }
 
     /// Retries every shard that this node still leads, since a successor may be ready now.
     package func transferLeaderships() {

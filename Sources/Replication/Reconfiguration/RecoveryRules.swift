@@ -80,3 +80,7 @@ struct RecoveryRules {
         return (epoch / epochStep + 2) * epochStep + mark
     }
 }
+
+extension Replicator {
+    var recoveryRules: RecoveryRules { RecoveryRules(me: me, isLost: isLost) }
+}

@@ -8,10 +8,7 @@ import TorcModel
 ///                                       └── the receiver's epoch has ended otherwise ──▶ a new epoch, open
 ///     receiver: open ──▶ closing ── all donors have retired ──▶ union
 ///                           └── timeout ──▶ open, and a new epoch if any donor has retired
-///
-/// Invariants: no member votes in a retired shard until it knows that the receiver's epoch has ended without the union. A member
-/// accepts a union only if it is complete in every part. So no timeout decides who owns a slot.
-final class Merger: ReplicationPart {
+final class Merger: OwnedByReplicator {
     private static let donorsMax: Int = 256
     /// A union searches the request ids of all its parts, and those that they have inherited, until they expire.
     private static let inheritedSourcesMax: Int = 32
@@ -26,16 +23,27 @@ final class Merger: ReplicationPart {
     private var stableAt: Instant = .zero
     private var latestDonors: [ShardID] = []
 
+    let link: ReplicatorLink
+    private let fitness: Fitness
+    private let budget: ChangeBudget
+    private let mergeRules: MergeRules
+    private let reconfigurer: Reconfigurer
+
+    init(
+        _ link: ReplicatorLink, _ fitness: Fitness, _ budget: ChangeBudget, _ mergeRules: MergeRules, _ reconfigurer: Reconfigurer
+    ) {
+        (self.link, self.fitness, self.budget, self.mergeRules) = (link, fitness, budget, mergeRules)
+        self.reconfigurer = reconfigurer
+    }
+
     func onNewPlacement() {
         stableAt = now + settings.mergeAfter
         nextAt = min(nextAt, stableAt)
     }
 
-    // MARK: At the leader
-
     /// Begins at most one merge.
     func onTick() {
-        guard now >= nextAt, !replicator.isStopping, reconfigurer.closingCount == 0 else { return }
+        guard now >= nextAt, !replicator.isStopping, budget.closingCount == 0 else { return }
         // After a start, opening the shards comes first.
         let hurriedMin: Int = replicator.census.counts.mayOpen == 0 ? Self.patientShardsMax + 1 : .max
         let shardsMin: Int = now < stableAt ? hurriedMin : 2
@@ -83,60 +91,14 @@ final class Merger: ReplicationPart {
         latestDonors.count { if case .retired = replica($0).leadership?.reshaping { true } else { false } }
     }
 
-    /// Nil unless the shard is closing to receive others.
-    private func donors(of leadership: Leadership) -> [Replica]? {
-        guard case .union(let parts) = leadership.reshaping else { return nil }
-        return parts.dropFirst().map { replica($0.shard) }
-    }
-
-    /// False while the shard is closing for a union that too few members could accept yet. A member that is left out has to compare its copy
-    /// afterwards, so all are awaited at first.
-    func areDonorsReady(for leadership: Leadership, closedFor time: Duration) -> Bool {
-        guard let donors = donors(of: leadership), let configuration = leadership.replica.configuration else { return true }
-        let receiver: SlotEpoch = SlotEpoch(slot: leadership.replica.firstSlot, epoch: configuration.epoch)
-        guard donors.allSatisfy({ $0.configuration?.receiver == receiver && $0.isComplete }) else { return false }
-        let readyCount: Int = configuration.members.count { member in
-            member == me || donors.allSatisfy { $0.leadership?.isDeclared(member) == true }
-        }
-        return readyCount >= (time < settings.closingTimeout / 4 ? configuration.members.count : configuration.majority)
-    }
-
-    /// The value to propose once `areDonorsReady`; nil if the shard is closing for another reason.
-    func union(into receiver: Replica, _ leadership: Leadership) -> Configuration? {
-        guard let donors = donors(of: leadership), let members = receiver.configuration?.members else { return nil }
-        let all: [Replica] = [receiver] + donors
-        let epoch: Epoch = all.reduce(0) { max($0, $1.epoch) } + 1
-        return Configuration(
-            epoch: epoch, members: members, base: all.reduce(.zero) { max($0, $1.log.position) },
-            slots: all.reduce(into: SlotSet()) { $0.formUnion($1.slots) }, shapeEpoch: epoch,
-            reshaping: .union(all.map { Reshaping.Part(shard: $0.shard, epoch: $0.epoch, end: $0.log.position) }))
-    }
-
     /// Has the receiver's leader decide, one way or the other.
     func step(donor: Replica) {
         watch(donor)
         guard let awaited = donor.configuration?.receiver, case let receiver = replica(awaited.shard),
             receiver.epoch == awaited.epoch, let leadership = receiver.leadership
         else { return }
-        if donors(of: leadership) == nil { leadership.mustRenew = true }
+        if mergeRules.donors(of: leadership) == nil { leadership.mustRenew = true }
         attend(receiver)
-    }
-
-    // MARK: At any member
-
-    /// False while the shard is retired and may have become part of a union.
-    func mayVote(in replica: Replica) -> Bool {
-        guard replica.isRetired, let receiver = replica.configuration?.receiver else { return true }
-        return self.replica(receiver.shard).epoch > receiver.epoch || has(.thawEarly)
-    }
-
-    /// Whether this node is complete in the other shards that `value` unites, if there are any.
-    func holdsDonors(of value: Configuration) -> Bool {
-        has(.uniteWithoutTheParts)
-            || value.parts.dropFirst().allSatisfy { part in
-                let donor: Replica = replica(part.shard)
-                return donor.epoch == part.epoch && donor.isComplete && donor.log.position == part.end
-            }
     }
 }
 

@@ -14,32 +14,20 @@ import TorcWire
 /// - A new shard's log is empty, so an entry changes only slots of the shard that it was written in.
 ///
 /// `Tests/Models/shapes.py` is a model of these rules.
-package final class Reshaper: ReplicationPart {
-    /// The nodes that were asked for their tables since the last tick.
-    private var asked: Set<NodeID> = []
-    private var invitations: [ShardID: (invitation: ShardConfiguration, node: NodeID)] = [:]
-    private var formerRequests: FormerRequests = FormerRequests()
+package final class Reshaper: OwnedByReplicator {
+    package let link: ReplicatorLink
+    private let integrity: Integrity
+    private let formerRequests: FormerRequests
+    private let suspicions: Suspicions
+    private let epochs: Epochs
 
-    /// This node has had a split or union decided, and has the shards that it replaces.
-    func onDecided(_ value: Configuration) {
-        adopt(value.outcomes)
-        spreader.spreadTable()
+    init(
+        _ link: ReplicatorLink, _ integrity: Integrity, _ formerRequests: FormerRequests, _ suspicions: Suspicions,
+        _ epochs: Epochs
+    ) {
+        (self.link, self.integrity, self.formerRequests, self.suspicions) = (link, integrity, formerRequests, suspicions)
+        self.epochs = epochs
     }
-
-    /// Does nothing unless the configurations have each slot of the ring once.
-    func adopt(table: [ShardConfiguration], from node: NodeID?) {
-        guard table.reduce(0, { $0 + $1.configuration.slots.count }) == settings.slotCount else { return }
-        let configurations: [Configuration] = table.map(\.configuration)
-        guard SlotSet(configurations.lazy.flatMap(\.slots)).count == settings.slotCount,
-            configurations.allSatisfy({ $0.outcomes.count == 1 })
-        else { return }
-        // Lost members may go on merging among themselves, while the others repair the parts.
-        guard node.flatMap({ replicator.peers[$0]?.member }).map(replicator.isLost) != true else { return }
-        adopt(configurations)
-    }
-
-    /// An invitation to a shard that this node does not know yet is taken up after the next table.
-    func postpone(_ invitation: ShardConfiguration, from node: NodeID) { invitations[invitation.shard] = (invitation, node) }
 
     /// Forgets the request ids that the shard has inherited, once no client may send them again.
     func step(_ replica: Replica) {
@@ -60,26 +48,13 @@ package final class Reshaper: ReplicationPart {
         replicator.remove(empty)
     }
 
-    func askForTable(_ node: NodeID?) {
-        if let node, node != me.node, asked.insert(node).inserted { spreader.sendDigest(to: node) }
-    }
-
-    func deleteFormerRequests(of shard: ShardID) { formerRequests.deleteAll(of: shard, at: replicator) }
-
-    func onTick() {
-        if !asked.isEmpty { asked = [] }
-        formerRequests.onTick(at: replicator)
-    }
-
-    private func adopt(_ configurations: [Configuration]) {
+    /// - Returns: true if any shard has been replaced.
+    func reshape(into configurations: [Configuration]) -> Bool {
         let covers: [Cover] = Cover.all(in: configurations) { slot in
             replicator.replicasBySlot[slot.index].flatMap { $0.isPlaceholder && $0.holding == .nothing ? nil : $0 }
         }
         for cover in covers { replace(cover) }
-        guard !covers.isEmpty else { return }
-        for (_, item) in exchange(&invitations, with: [:]).sorted(by: { $0.key < $1.key }) {
-            copier.onLearn(item.invitation, from: item.node)
-        }
+        return !covers.isEmpty
     }
 
     private func replace(_ cover: Cover) {
@@ -117,7 +92,7 @@ package final class Reshaper: ReplicationPart {
         if old.leadership != nil { delegate?.onLeaderChange() }
         let closedSince: Instant? = epochs.stepDown(old)
         integrity.stopIfCorrupt(old)
-        failover.stopAwaiting(old.shard)
+        suspicions.awaited.remove(old.shard)
         if old.isHeld, let end = new.lazy.compactMap({ $0.end(of: old) }).first, end >= old.log.commit {
             replicator.rememberPending(of: old)
             replicator.truncate(old, after: end)
@@ -137,7 +112,7 @@ package final class Reshaper: ReplicationPart {
         old.log.trim(through: old.log.commit) { store.removeLogEntry($0, of: old.shard) }
         store.setMeta(.shard(old.shard), to: nil)
         store.setMeta(.progress(old.shard), to: nil)
-        formerRequests.add(old, in: store, now: now)
+        formerRequests.add(old)
         replicator.noteChange()
         // The new shards count for its data in the census.
         old.holding = .nothing
@@ -155,7 +130,7 @@ package final class Reshaper: ReplicationPart {
         if new.holding != .nothing { replicator.markProgress(of: new) }
         epochs.enter(configuration, new)
         new.previousMembers = heritage.members
-        if new.isDisputed { scrubber.prioritize(new) }
+        if new.isDisputed { integrity.requestScrub(of: new) }
         return new
     }
 }

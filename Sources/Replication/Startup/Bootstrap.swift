@@ -4,7 +4,22 @@ import TorcStore
 import TorcWire
 
 /// Creates the shards of a new ring, or restores them from the store at a start.
-package final class Bootstrap: ReplicationPart {
+package final class Bootstrap: OwnedByReplicator {
+    package let link: ReplicatorLink
+    private let loading: DataLoading
+    private let feedTail: FeedTail
+    private let integrity: Integrity
+    private let epochs: Epochs
+    private let adopter: ConfigurationAdopter
+
+    init(
+        _ link: ReplicatorLink, _ loading: DataLoading, _ feedTail: FeedTail, _ integrity: Integrity, _ epochs: Epochs,
+        _ adopter: ConfigurationAdopter
+    ) {
+        (self.link, self.loading, self.feedTail, self.integrity, self.epochs) = (link, loading, feedTail, integrity, epochs)
+        self.adopter = adopter
+    }
+
     /// Makes this the first node of a new ring, and the leader of its one shard.
     /// - Parameter slots: tests pass a subset to get a small ring.
     package func found(_ slots: some Sequence<Slot> = Slot.all) {
@@ -26,17 +41,7 @@ package final class Bootstrap: ReplicationPart {
         // The others are only now joining: the time that they spent waiting is no reason for a failover.
         replicator.resetStartTime()
         guard case let all = SlotSet(slots), let first = all.first(from: 0) else { return }
-        epochs.adopt(Configuration(epoch: 1, members: members(first), base: .zero, slots: all))
-    }
-
-    /// A member of epoch 1 needs no copy: nothing precedes that epoch, and a disk that knows no configuration of the shard has
-    /// never acknowledged or promised anything in it. It is as complete as a member that missed all writes.
-    func startEmptyIfFirst(_ configuration: Configuration, of replica: Replica) {
-        guard configuration.epoch == 1, replica.epoch == 0, configuration.members.contains(me),
-            replica.log.position == .zero, replica.tally.bytes == 0
-        else { return }
-        replica.holding = .whole
-        replica.heldEpoch = configuration.epoch
+        adopter.adopt(Configuration(epoch: 1, members: members(first), base: .zero, slots: all))
     }
 
     /// Loads the shards from the store.
@@ -51,7 +56,7 @@ package final class Bootstrap: ReplicationPart {
         let requests: [[RememberedRequest]] = stored.requests
         let tallies: [Slot: Tally] = stored.tallies.merging(stored.migratedTallies) { $1 }
         try restoreReplicas(from: stored)
-        replicator.loading.begin()
+        loading.begin()
         if areLeftovers {
             for replica in replicator.replicas {
                 replica.disown()
@@ -77,7 +82,7 @@ package final class Bootstrap: ReplicationPart {
     private func restoreReplicas(from stored: StoredShards) throws(StoreError) {
         for (shard, record) in stored.records.sorted(by: { $0.key < $1.key }) {
             try StoredShards.decoding(.shard(shard)) { () throws(DecodeError) in
-                try replica(shard).restoreRecord(record, ifFollowed: replicator.feedTail.restore)
+                try replica(shard).restoreRecord(record, ifFollowed: feedTail.restore)
             }
         }
         for (shard, progress) in stored.progress.sorted(by: { $0.key < $1.key }) {
@@ -119,7 +124,7 @@ package final class Bootstrap: ReplicationPart {
         if replica.isCorrupt, replica.repairSource == nil, integrity.counted(replica) == replica.tally {
             integrity.mark(replica, isCorrupt: false, isDisputed: true, source: nil)
         }
-        if replica.isDisputed { scrubber.prioritize(replica) }
+        if replica.isDisputed { integrity.requestScrub(of: replica) }
     }
 
     /// The mutants of a restart.

@@ -7,10 +7,14 @@ import TorcWire
 ///
 /// Invariant: a slot that is still loading may have expiries that the store cannot list. So nothing that was learned of a slot's expiries
 /// outlasts its loading.
-package final class DataLoading: ReplicationPart {
+package final class DataLoading: OwnedByReplicator {
     /// The slots with a lower index are loaded, as of the last tick.
     private var loadedCount: Int = Slot.count
     private var since: Instant = .zero
+
+    package let link: ReplicatorLink
+
+    init(_ link: ReplicatorLink) { self.link = link }
 
     package var isUnderWay: Bool { loadedCount < Slot.count }
     package func hasLoaded(_ slot: Slot) -> Bool { slot.index < loadedCount }

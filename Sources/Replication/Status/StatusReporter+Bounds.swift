@@ -16,13 +16,13 @@ extension StatusReporter {
             if !replicator.census.unsettled.contains(replica.shard), !isAtRest(replica) { wronglySettled += 1 }
         }
         found.check("copies under way", copier.active.count, max: settings.pullsMax)
-        found.check("proposals under way", paxos.activeCount, max: settings.proposalsMax)
-        found.check("slots that close", reconfigurer.closingCount - merger.closingDonorCount, max: reconfigurer.closingMax)
+        found.check("proposals under way", budget.proposalCount, max: settings.proposalsMax)
+        found.check("slots that close", budget.closingCount - merger.closingDonorCount, max: reconfigurer.closingMax)
         found.check("fetches that wait", supplier.waitingCount, max: settings.waitingFetchesMax)
         found.check("backlog bytes", replicator.backlog.bytes, max: replicator.backlog.bytesMax)
         found.check("miscounted copies", abs(copies - copier.active.count), max: 0)
-        found.check("miscounted proposals", abs(proposals - paxos.activeCount), max: 0)
-        found.check("miscounted closings", abs(closings - reconfigurer.closingCount), max: 0)
+        found.check("miscounted proposals", abs(proposals - budget.proposalCount), max: 0)
+        found.check("miscounted closings", abs(closings - budget.closingCount), max: 0)
         found.check("miscounted slots", isCensusRight ? 0 : 1, max: 0)
         found.check("slots wrongly taken for settled", wronglySettled, max: 0)
         return found

@@ -18,7 +18,7 @@ extension StatusReporter {
                 ? ("copy", "\(describeReachability(configuration.primary)) to start the copy") : nil
         }
         if forced.hasLostMajority(configuration) { return ("repair", repairReason(replica, configuration)) }
-        if let receiver = configuration.receiver, !merger.mayVote(in: replica) {
+        if let receiver = configuration.receiver, !mergeRules.mayVote(in: replica) {
             return ("merge", "\(majorityReason(configuration)) to decide for slot \(receiver.slot)")
         }
         if replica.isSealed || replica.mustReopen {
@@ -33,7 +33,7 @@ extension StatusReporter {
     }
 
     private func followerReason(_ replica: Replica, _ configuration: Configuration) -> (what: String, why: String)? {
-        if failover.suspects(configuration.primary) {
+        if suspicions.contains(configuration.primary) {
             return ("takeover", "\(majorityReason(configuration)) to replace \(configuration.primary.node) as leader")
         }
         guard !replica.isComplete else { return nil }
@@ -44,7 +44,7 @@ extension StatusReporter {
         _ replica: Replica, _ configuration: Configuration, _ leadership: Leadership
     ) -> (what: String, why: String)? {
         if replica.isDisputed {
-            return ("agreement", "an operator, or another copy to be repaired: \(antiEntropy.describeVotes(replica)); see REPAIR")
+            return ("agreement", "an operator, or another copy to be repaired: \(integrity.describeVotes(replica)); see REPAIR")
         }
         if leadership.heardSealed != nil { return ("new epoch", majorityReason(configuration)) }
         if replica.needsSplit {
@@ -66,7 +66,7 @@ extension StatusReporter {
     }
 
     private func repairReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        let lost = names(forced.rules.lostMembers(of: configuration))
+        let lost = names(replicator.recoveryRules.lostMembers(of: configuration))
         guard forced.mayRepair(replica) else { return "an operator; permanently lost: \(lost)" }
         let left = configuration.members.filter { !replicator.isLost($0) }
         return left.isEmpty ? "\(me.node) to decide" : "\(names(left)) to agree on going on without \(lost)"
@@ -97,7 +97,7 @@ extension StatusReporter {
     }
 
     private func pullReason(_ replica: Replica, _ configuration: Configuration) -> String {
-        if capacity.isPostponed(replica.shard) || replicator.fullMember.skips(replica) {
+        if capacity.isPostponed(replica.shard) || fullMember.skips(replica) {
             return "room for more data at \(me.node)"
         }
         if copier.isFull {

@@ -3,12 +3,39 @@ import TorcModel
 import TorcWire
 
 /// Tells operators what this node holds, what is pending and why.
-package final class StatusReporter: ReplicationPart {
+package final class StatusReporter: OwnedByReplicator {
+    package let link: ReplicatorLink
+    let fitness: Fitness
+    let capacity: Capacity
+    let fullMember: FullMember
+    let integrity: Integrity
+    let supplier: Supplier
+    let surplusCopies: SurplusCopies
+    let copier: Copier
+    let repairer: CopyRepairer
+    let suspicions: Suspicions
+    let budget: ChangeBudget
+    let mergeRules: MergeRules
+    let forced: ForcedReconfiguration
+    let reconfigurer: Reconfigurer
+    let merger: Merger
+
+    init(
+        _ link: ReplicatorLink, _ fitness: Fitness, _ capacity: Capacity, _ fullMember: FullMember, _ integrity: Integrity,
+        _ supplier: Supplier, _ surplusCopies: SurplusCopies, _ copier: Copier, _ repairer: CopyRepairer,
+        _ suspicions: Suspicions, _ budget: ChangeBudget, _ mergeRules: MergeRules, _ forced: ForcedReconfiguration,
+        _ reconfigurer: Reconfigurer, _ merger: Merger
+    ) {
+        (self.link, self.fitness, self.capacity, self.fullMember) = (link, fitness, capacity, fullMember)
+        (self.integrity, self.supplier, self.surplusCopies, self.copier) = (integrity, supplier, surplusCopies, copier)
+        (self.repairer, self.suspicions, self.budget, self.mergeRules) = (repairer, suspicions, budget, mergeRules)
+        (self.forced, self.reconfigurer, self.merger) = (forced, reconfigurer, merger)
+    }
 
     /// The slots that wait, by pending step and then by reason. Only unsettled shards and those of suspected leaders can have any.
     func waitingSlots() -> [String: [String: [Slot]]] {
         var restless: ShardSet = replicator.census.unsettled
-        for leader in replicator.configurations.led.leaders where failover.suspects(leader) {
+        for leader in replicator.configurations.led.leaders where suspicions.contains(leader) {
             restless.formUnion(replicator.configurations.led.shards(of: leader))
         }
         var slots: [String: [String: [Slot]]] = [:]
@@ -102,7 +129,7 @@ package final class StatusReporter: ReplicationPart {
 
     /// The number of slots that have permanently lost their majority.
     package var slotsWithoutMajority: Int {
-        replicator.configurations.slotCounts.reduce(0) { $0 + (forced.rules.isNeeded(by: $1.key) ? $1.value : 0) }
+        replicator.configurations.slotCounts.reduce(0) { $0 + (replicator.recoveryRules.isNeeded(by: $1.key) ? $1.value : 0) }
     }
 
     package var itemsWithoutMajority: [SlotEpoch] {
@@ -117,7 +144,7 @@ package final class StatusReporter: ReplicationPart {
         }
         let needsAll = configuration.members.count == 2 ? " (of two both are needed)" : ""
         let members = "members \(names(configuration.members))\(needsAll)"
-        let lost = forced.rules.lostMembers(of: configuration)
+        let lost = replicator.recoveryRules.lostMembers(of: configuration)
         if forced.hasLostMajority(configuration) {
             return "slot \(shard) lost its majority: \(members); \(names(lost)) lost for ever; see REPAIR"
         }

@@ -74,6 +74,9 @@ extension Replicator {
     }
 
     /// The shard's record is durable: this node is complete.
+    /// A pull has filled the gap in the log, which a proposal may be waiting for.
+    func onCaughtUp(_ replica: Replica) { paxos.retryParkedAccept(of: replica) }
+
     func onHeldDurably(_ replica: Replica, generation: UInt32, epoch: Epoch) {
         guard replica.generation == generation, replica.epoch == epoch, replica.isHeld, !replica.isHeldDurably
         else { return }

@@ -139,7 +139,7 @@ extension Replicator {
     func handle(_ message: PeerMessage, from node: NodeID, member: Member) {
         switch message {
         case .configurationDigest(let digest): spreader.onDigest(digest, from: node)
-        case .configurations(let list): spreader.onConfigurations(list, from: node)
+        case .configurations(let list): adopter.onConfigurations(list, from: node)
         case .append(let list):
             let led = configurations.led.shards(of: member)
             forEachPrefetched(list, shard: \.shard) { onAppend($0, from: member, leading: led) }
@@ -154,7 +154,10 @@ extension Replicator {
         case .acknowledge(let list): onAcknowledgements(list, from: member)
         case .confirmRequest(let round): send(.confirmation(round: round), to: node)
         case .leaseRequest(let round): confirmations.onLeaseRequest(round, from: node)
-        case .confirmation(let round): confirmations.onConfirmation(round, from: node)
+        case .confirmation(let round):
+            confirmations.onConfirmation(round, from: node)
+            // A lease may have confirmed a later round already, but only an answer shows that the member is alive.
+            reconfigurer.onConfirmation()
         case .freshnessQuestion(let askedAt): readReplicas.onFreshnessQuestion(askedAt, from: node)
         case .freshness(let answer): readReplicas.onFreshness(answer, from: member)
         case .poll(let suspect): failover.onPoll(about: suspect, from: node)
@@ -165,12 +168,12 @@ extension Replicator {
         case .accept(let accept): paxos.onAccept(accept, from: node)
         case .accepted(let accepted): paxos.onAccepted(accepted, from: member)
         case .rejected(let rejection): paxos.onRejection(rejection)
-        case .learn(let invitation): copier.onLearn(invitation, from: node)
+        case .learn(let invitation): adopter.onLearn(invitation, from: node)
         case .fetch(let fetch): supplier.onFetch(fetch, from: member)
         case .supply(let supply): if !repairer.onSupply(supply, from: member) { copier.onSupply(supply, from: member) }
         case .vouch(let report): antiEntropy.onLeaderDigest(report, from: member)
         case .verdict(let report): antiEntropy.onMemberDigest(report, from: member)
-        case .doubt(let shard): scrubber.prioritize(replica(shard))
+        case .doubt(let shard): integrity.requestScrub(of: replica(shard))
         case .mend(let item): antiEntropy.onOutvoted(item.shard, epoch: item.epoch, from: member)
         case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
         case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)

@@ -25,7 +25,8 @@ extension Replicator {
         surplusCopies.askForDrops()
         reconfigurer.sweep(intervals: intervals)
         merger.onTick()
-        reshaper.onTick()
+        adopter.onTick()
+        formerRequests.onTick()
     }
 
     package func endTick() {

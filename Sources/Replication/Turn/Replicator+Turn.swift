@@ -43,13 +43,13 @@ extension Replicator {
 
     package func runTimers() {
         if rounds.subject != nil { endRoundIfCommitted() }
-        if let time = confirmations.nextVoteAt, time <= now { confirmations.releaseHeldAccepts() }
+        if let time = confirmations.nextVoteAt, time <= now { paxos.resumeHeldAccepts() }
         sendUnsentWritesIfDue()
     }
 
     /// Starts the work that has a budget for each turn.
     package func beginFlush() {
-        paxos.beginTurn()
+        budget.beginTurn()
         if failover.isCheckDue { failover.watchLeaders() }
         supplier.supplyWaiting()
         if copier.hasParked { copier.resumeParked() }
@@ -103,7 +103,7 @@ extension Replicator {
         guard replica.configuration != nil else { return }
         copier.step(replica)
         repairer.step(replica)
-        paxos.step(replica)
+        failover.step(replica)
         forced.step(replica)
         reshaper.step(replica)
         if replica.isRetired { merger.step(donor: replica) }
@@ -116,14 +116,14 @@ extension Replicator {
     }
 
     private var isAnyChangeWaiting: Bool {
-        !paxos.waiting.isEmpty || !reconfigurer.isIdle || !copier.isQuiet
+        !budget.waiting.isEmpty || !reconfigurer.isIdle || !copier.isQuiet
     }
 
     private func scheduleWaiting() {
         while let (shard, isIntroduction) = agenda.nextReview() {
             if isIntroduction, replica(shard).isComplete { declare(replica(shard)) }
         }
-        paxos.scheduleWaiting()
+        budget.scheduleWaiting(preferring: suspicions.awaited)
         copier.scheduleWaiting()
         // After a ring change, reviews keep all nodes busy for a tenth of a second. No shard should be closed for that long.
         guard !agenda.isReviewing else { return }

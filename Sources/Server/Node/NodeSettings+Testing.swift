@@ -1,5 +1,6 @@
 import Glibc
 import TorcCluster
+import TorcDefects
 import TorcModel
 import TorcReplication
 import TorcServing

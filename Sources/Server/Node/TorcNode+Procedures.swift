@@ -16,11 +16,11 @@ extension TorcNode {
 
     func wireProcedures() {
         let (service, redis) = (ringNode.service, redis)
-        service.executor.runner = redis.runner
-        service.executor.isTurnLong = { [unowned self] in
+        service.runState.runner = redis.runner
+        service.runState.isTurnLong = { [unowned self] in
             now.microseconds + Self.turnMicrosecondsMax < TurnClock.read(loop).microseconds
         }
-        redis.isTurnLong = service.executor.isTurnLong
+        redis.isTurnLong = service.runState.isTurnLong
         redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         let coordinator: Coordinator = ringNode.coordinator

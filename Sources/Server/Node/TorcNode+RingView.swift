@@ -86,7 +86,7 @@ extension TorcNode: RingView {
     func lag(of slot: Slot) -> Duration? { ringNode.replicator.readReplicas.lag(of: ringNode.replicator.shard(of: slot)) }
 
     func averageTTL(of database: Database) -> UInt64 { ringNode.service.keyQueries.averageTTL(of: database) }
-    func isComplete(_ slot: Slot) -> Bool { ringNode.service.admission.mayShow(slot) }
+    func isComplete(_ slot: Slot) -> Bool { ringNode.service.clearance.mayShow(slot) }
 
     func noteFlush(_ command: String, at time: Timestamp, user: String, address: String) {
         let item: RecordedFlush = RecordedFlush(time: time, command: command, user: user, address: address)

@@ -26,7 +26,7 @@ final class RingNotes {
 
     func refresh() {
         guard node.ringID != nil, node.replicator.configuration(of: RingNote.slot) != nil else { return }
-        guard !node.service.admission.mayShow(RingNote.slot) else {
+        guard !node.service.clearance.mayShow(RingNote.slot) else {
             for note in Self.notes { values[note] = node.replicator.tableEntry(note.name, in: RingNote.slot)?.value }
             return
         }

@@ -7,44 +7,11 @@ import TorcWire
 extension Admission {
     private static let warnedSlotsMax: Int = 3
 
-    /// The locks on the databases that the request names, and on `awaited`.
-    func locks(against request: ForwardedRequest, in replica: Replica, awaited: Awaited? = nil) -> Obstacles {
-        homes(of: request, in: replica, awaited: awaited).reduce(Obstacles()) { all, home in
-            let found: Obstacles = lockTable.obstacles(at: home, replica)
-            let passes: Bool =
-                found == .keyedCommand && awaited?.database?.home(in: replica.shard) != home
-                && heldKeyRules.lets(request, passAt: home)
-            return passes ? all : all + found
-        }
-    }
-
-    func homes(of request: ForwardedRequest, in replica: Replica, awaited: Awaited?) -> [Slot] {
-        let slot: Slot = request.slot
-        if let fetch = request.operation.fetch, let span = fetch.span, !fetch.isBrief {
-            return [slot] + lockTable.lockedSlots(of: replica).filter { span.indices.contains($0.index) }
-        }
-        if case .mirror = request.operation { return lockTable.lockedSlots(of: replica) }
-        guard replica.spansRing else { return [slot] }
-        let databases: [Database?] =
-            switch request.operation {
-            case .procedure(let procedure): [procedure.database]
-            case .get, .write: [Database(of: request.key, in: slot)]
-            case .batch(let items): Array(Set(items.map { Database(of: $0.key, in: slot) }))
-            case .query(.entries(let keys)), .query(.entriesSince(let keys, _)):
-                Array(Set(keys.map { Database(of: $0, in: slot) }))
-            case .query(.holders), .query(.openCut), .query(.closeCut): []
-            case .query(.keys), .query(.randomKey): [.zero]
-            case .query(.names): [Database(in: slot)]
-            case .query, .lock, .crossSlot, .mirror: [.zero, Database(in: slot)]
-            }
-        return (databases + [awaited?.database]).compactMap { $0?.home(in: replica.shard) }.filter(replica.holds)
-    }
-
     /// Whether the request has to wait although the shard is serving.
     func isBlocked(_ request: ForwardedRequest, in replica: Replica, by found: Obstacles) -> Bool {
         if has(.servePastLongCommands), case .write = request.operation, !found.contains(.storedLock) { return false }
         if found.includeAny(.locks), !has(.servePastLocks) { return !passesLock(request) }
-        if readPath.isFull, !request.operation.isWrite, !request.operation.isStep { return true }
+        if heldReads.isFull, !request.operation.isWrite, !request.operation.isStep { return true }
         if !replicator.acceptsAllData, mayAddData(request.operation), replicator.capacity.expectsSpace(in: replica) {
             return true
         }
@@ -54,7 +21,7 @@ extension Admission {
             return fetch.ticket == nil && (found.contains(.waiters) || reservations.mustPause(in: request.slot))
         // Without a majority, clients that retry would have their work done again and again, for replies that nobody gets.
         case .procedure(let procedure):
-            return procedure.isWrite && (lacksSpace(request, replica) || isStuck(replica)) || executor.isTurnLong()
+            return procedure.isWrite && (lacksSpace(request, replica) || clearance.isStuck(replica)) || runState.isTurnLong()
         case .crossSlot(.bundle(let step)): return step.isWrite && lacksSpace(request, replica)
         case .write, .batch, .mirror: return lacksSpace(request, replica)
         default: return false
@@ -85,26 +52,15 @@ extension Admission {
         }
     }
 
-    /// Nil if the slot has no lock.
-    func lockReason(in slot: Slot, _ replica: Replica) -> String? {
-        if isStandby, mirrorHold.holds(replica) { return MirrorHold.reason }
-        if replica.spansRing, !isClear(replica, .locks) { return "its database waits for a long command" }
-        let lock: SlotLock? = slotLocks.lock(at: slot)
-        if let held = lockTable.reservations(in: slot).first, !held.isPrepared || lock == nil {
-            return "slot \(slot) waits for a cross-slot transaction of \(held.coordinator)"
-        }
-        if let lock, !lock.isOfLongCommand {
-            return "slot \(slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
-        }
-        return lock == nil && lockTable.longCommand(at: slot) == nil ? nil : "slot \(slot) waits for a long command"
-    }
-
     /// Says which requests wait for a transaction that has held its locks for more than a second.
     package var lockWarnings: [String] {
-        let holders: some Sequence<Reservation> = blockedShards.lazy.flatMap { [self] in reservations.all(in: replica($0)) }
+        let holders: some Sequence<Reservation> = waitingRequests.blockedShards.lazy.flatMap { [self] in
+            reservations.all(in: replica($0))
+        }
         let warnings: some Sequence<String> = holders.lazy.compactMap { [self] held -> String? in
             guard now.since(held.since) > .seconds(1),
-                case let waiting = waiting(in: replica(held.slot)).filter({ $0.request.slot == held.slot }), !waiting.isEmpty
+                case let waiting = waitingRequests.waiting(in: replica(held.slot)).filter({ $0.request.slot == held.slot }),
+                !waiting.isEmpty
             else { return nil }
             let nodes: Set<String> = Set(waiting.map { (replicator.peers[$0.origin]?.member?.node ?? me.node).text })
             return "\(waiting.count) requests from \(nodes.sorted().joined(separator: ", ")) wait in slot \(held.slot) for a "

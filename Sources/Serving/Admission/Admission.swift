@@ -8,7 +8,7 @@ import TorcWire
 /// Invariants: a waiting request is passed by no later one of its `WaitQueue.Sender`, except for the steps that end a lock. Other
 /// connections of its node pass it only while locks hold just some of the keys. It keeps its age
 /// when its reason for waiting changes, and leaves the queue once its coordinator must have given it up.
-package final class Admission: ServingPart {
+package final class Admission: ReplicatorAccess {
     private enum Decision {
         case run(Leadership)
         /// A read at `one`, which any complete copy can answer.
@@ -21,75 +21,65 @@ package final class Admission: ServingPart {
         case refuse(String)
     }
 
-    /// A write may wait this long for its majority before procedures are kept out.
-    private static let stuckAfter: Duration = .milliseconds(100)
-
-    let queue: WaitQueue
-    let lockTable: LockTable
-    /// A copy of the setting, for the paths that every write takes.
-    var isStandby: Bool = false
     /// Parked requests that were refused because the disk was too slow.
     package private(set) var parkedRefusals: UInt64 = 0
-    /// The shards in which a request waits for its turn.
-    private(set) var blockedShards: ShardSet = ShardSet()
-    /// The blocked shards whose logs were full.
-    private var fullShards: [Replica] = []
-    /// The last commit that was seen in shards whose writes have waited long.
-    private var commits: [ShardID: (version: Version, seenAt: Instant)] = [:]
 
-    init(_ replicator: Replicator, _ queue: WaitQueue, _ lockTable: LockTable) {
-        (self.queue, self.lockTable) = (queue, lockTable)
-        super.init(replicator)
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    let lockTable: LockTable
+    private let queue: WaitQueue
+    let runState: RunState
+    private let responder: Responder
+    let lockDrain: LockDrain
+    private let blockedClients: BlockedClients
+    private let mirrorHold: MirrorHold
+    let clearance: Clearance
+    let waitingRequests: WaitingRequests
+    let heldReads: HeldReads
+    let slotLocks: SlotLocks
+    let reservations: Reservations
+    let keyLocks: KeyLocks
+    private let waker: Waker
+    let backupCuts: BackupCuts
+    private let readPath: ReadPath
+    private let writePath: WritePath
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ queue: WaitQueue,
+        _ runState: RunState, _ responder: Responder, _ lockDrain: LockDrain, _ blockedClients: BlockedClients,
+        _ mirrorHold: MirrorHold, _ clearance: Clearance, _ waitingRequests: WaitingRequests, _ heldReads: HeldReads,
+        _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks, _ waker: Waker, _ backupCuts: BackupCuts,
+        _ readPath: ReadPath, _ writePath: WritePath
+    ) {
+        (self.replicator, self.config, self.lockTable, self.queue) = (replicator, config, lockTable, queue)
+        (self.runState, self.responder, self.lockDrain, self.blockedClients) = (runState, responder, lockDrain, blockedClients)
+        (self.mirrorHold, self.clearance, self.waitingRequests) = (mirrorHold, clearance, waitingRequests)
+        (self.heldReads, self.slotLocks, self.reservations, self.keyLocks) = (heldReads, slotLocks, reservations, keyLocks)
+        (self.waker, self.backupCuts, self.readPath, self.writePath) = (waker, backupCuts, readPath, writePath)
     }
 
     // MARK: Deciding
-
-    private func obstacles(in replica: Replica) -> Obstacles {
-        guard let leadership = replica.leadership else { return .notServing }
-        var found: Obstacles = lockTable.obstacles(in: replica)
-        if leadership.isOpening { found.formUnion(.notServing) }
-        if leadership.isClosing { found.formUnion(.closing) }
-        if replica.isSealed { found.formUnion(.sealed) }
-        if !replica.isComplete { found.formUnion(.incomplete) }
-        if replica.isCorrupt { found.formUnion(.corrupt) }
-        if replica.isDisputed { found.formUnion(.disputed) }
-        if queue.hasAny(in: replica), !replica.isPartial { found.formUnion(.waiters) }
-        return found
-    }
-
-    /// Whether the shard has none of these obstacles.
-    func isClear(_ replica: Replica, _ relevant: Obstacles) -> Bool { !obstacles(in: replica).includeAny(relevant) }
-
-    /// The same for work on one database in one slot, which the locks of others do not stop.
-    func isClear(_ replica: Replica, _ relevant: Obstacles, for database: Database, in slot: Slot) -> Bool {
-        var found: Obstacles = obstacles(in: replica)
-        if found.includeAny(.locks) || lockTable.mayBlock(slot, replica) {
-            found = found.subtracting(.locks) + lockTable.obstacles(at: lockTable.home(of: database, for: slot, replica), replica)
-            if !lockTable.reservations(in: slot).isEmpty || heldKeyRules.holdsAnyKey(in: slot) { found.formUnion(.reservation) }
-        }
-        return !found.includeAny(relevant)
-    }
 
     private func decide(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant?, awaited: Awaited?)
         -> Decision
     {
         guard failure == nil else { return .refuse(responder.failureReason) }
         let isWrite: Bool = request.operation.isWrite
-        if request.consistency == .one, !isWrite, mayReadCopy(replica, in: request.slot) { return .readCopy }
+        if request.consistency == .one, !isWrite, clearance.mayReadCopy(replica, in: request.slot) { return .readCopy }
         // This node will hear of the later configuration in a moment.
         if request.epoch > replica.epoch { return .waitForShard }
         guard let leadership = replica.leadership else { return .redirect }
         // Every request of an older epoch goes back. A resend must be able to trust its first epoch, and none may overtake one that
         // went back before.
         if request.epoch < replica.epoch, !has(.readUnderAnOlderEpoch) || isWrite && !request.isResend { return .redirect }
-        var found: Obstacles = obstacles(in: replica)
+        var found: Obstacles = clearance.obstacles(in: replica)
         if found.contains(.disputed), !found.includeAny(.corrupt + .sealed), let reason = integrity.stopReason(replica) {
             return .refuse(reason)
         }
         // A backup's first read  of a shard appends a mark, which must not divide staged effects.
         let marksCut: Bool = backupCuts.mustMark(for: request, replica)
         if found.includeAny(isWrite || marksCut ? .forWrite : .forRead) { return .waitForShard }
-        if isStandby, mirrorHold.holds(replica) {
+        if config.isStandby, mirrorHold.holds(replica) {
             if mirrorHold.concerns(request, marksCut: marksCut) { return .waitForTurn }
             // The readers that wait must not keep out the writes that they wait for.
             found.subtract(.waiters)
@@ -101,10 +91,11 @@ package final class Admission: ServingPart {
             return .waitForTurn
         }
         if hasPartialLocks(replica, found) || request.operation.isStep {
-            let own: Obstacles = found.subtracting(.locks + .waiters) + locks(against: request, in: replica, awaited: awaited)
+            let own: Obstacles =
+                found.subtracting(.locks + .waiters) + clearance.locks(against: request, in: replica, awaited: awaited)
             let isHeld: Bool =
                 isBlocked(request, in: replica, by: own) || followsOwnRequest(request, from: origin, replica)
-                || keyLocks.blocks(request, awaited: awaited?.claim, since: since ?? now, replica)
+                || blocks(request, awaited: awaited?.claim, since: since ?? now, replica)
             return isHeld ? .waitForTurn : .run(leadership)
         }
         if found.contains(.waiters), !has(.readBeforeHeldWrites),
@@ -128,29 +119,13 @@ package final class Admission: ServingPart {
         guard !has(.passOwnLongCommands), request.lane != .own, !request.isOfWokenClient else { return false }
         let sender: WaitQueue.Sender = WaitQueue.Sender(of: request, from: origin, isPartial: replica.isPartial)
         return queue[replica]?.hasAny(of: sender) == true
-            || longCommands.commands.contains {
+            || lockTable.longCommands.contains {
                 WaitQueue.Sender(of: $0.request, from: $0.origin, isPartial: replica.isPartial) == sender
                     && replica.holds($0.request.slot)
             }
     }
 
-    /// True if writes wait and nothing is committed. Distant members and slow disks make every write wait, but commits go on then.
-    func isStuck(_ replica: Replica) -> Bool {
-        guard let since = replica.leadership?.waiting.oldestSince, now.since(since) > Self.stuckAfter else { return false }
-        var last: (version: Version, seenAt: Instant) = commits[replica.shard] ?? (replica.log.commit, since)
-        if last.version != replica.log.commit { last = (replica.log.commit, now) }
-        commits[replica.shard] = last
-        return now.since(last.seenAt) > Self.stuckAfter
-    }
-
     // MARK: Admitting
-
-    /// A request has arrived.
-    @inline(__always)
-    package func admit(_ request: ForwardedRequest, from origin: Origin) {
-        guard replicator.isBeyondMemory else { return dispatch(request, from: origin) }
-        parking.dispatchOrPark(HeldRequest(request: request, origin: origin, since: now))
-    }
 
     /// - Parameters:
     ///   - since: when it began to wait, if it comes from the queue.
@@ -162,15 +137,17 @@ package final class Admission: ServingPart {
         switch decide(request, from: origin, replica, since: since, awaited: awaited) {
         case .run(let leadership):
             if let since { blockedClients.promises.beginRetry(since: since, awaited: awaited) }
-            if blockedClients.areAnyPromised, let queues = blockedClients.promises.obstacle(to: request) {
-                executor.noteAwaited(.promise(queues))
+            if blockedClients.areAnyPromised,
+                let queues = blockedClients.promises.obstacle(to: request, wakeWaiters: waker.wakeWaiters)
+            {
+                runState.noteAwaited(.promise(queues))
             } else if request.operation.isWrite {
                 writePath.write(request, from: origin, replica, leadership, isAttempt: isAttempt)
             } else {
                 readPath.startRead(request, from: origin, replica, isAttempt: isAttempt)
             }
             if since != nil { blockedClients.promises.endRetry() }
-            guard let needed = executor.takeAwaited() else {
+            guard let needed = runState.takeAwaited() else {
                 if let number = request.wokenWaiter { blockedClients.onAttempt(of: number, from: origin) }
                 return
             }
@@ -178,19 +155,19 @@ package final class Admission: ServingPart {
             if case .keys = needed { reservations.noteWait(in: request.slot) }
             if case .promise(let queues) = needed {
                 // Most writes to an awaited key serve nobody, and then nothing has to wait.
-                if blockedClients.isAnyDue { blockedClients.wakeWaiters() }
+                if blockedClients.isAnyDue { waker.wakeWaiters() }
                 guard queues.isPromised else { return dispatch(request, from: origin, since: since, isAttempt: isAttempt) }
                 queues.heldSince = min(queues.heldSince ?? now, since ?? now)
             }
-            noteBlocked(replica)
-            hold(request, from: origin, replica, since: since, awaited: needed)
+            waitingRequests.noteBlocked(replica)
+            waitingRequests.hold(request, from: origin, replica, since: since, awaited: needed)
         case .readCopy: readPath.readCopy(request, from: origin, replica, isAttempt: isAttempt)
-        case .waitForShard: hold(request, from: origin, replica, since: since)
+        case .waitForShard: waitingRequests.hold(request, from: origin, replica, since: since)
         case .waitForTurn:
             for slot in replica.spansRing ? lockTable.lockedSlots(of: replica) : [request.slot] { slotLocks.noticeLock(in: slot) }
             if !lockTable.reservations(in: request.slot).isEmpty { reservations.noteWait(in: request.slot) }
-            noteBlocked(replica)
-            hold(request, from: origin, replica, since: since, awaited: awaited)
+            waitingRequests.noteBlocked(replica)
+            waitingRequests.hold(request, from: origin, replica, since: since, awaited: awaited)
         case .redirect: responder.respond(replica.configuration.map { .redirect($0) } ?? .again, to: request.number, at: origin)
         case .refuse(let reason): responder.respond(.outcome(.unavailable(reason)), to: request.number, at: origin)
         }
@@ -198,62 +175,23 @@ package final class Admission: ServingPart {
 
     // MARK: Waiting
 
-    func hasWaiting(for slot: Slot, in replica: Replica) -> Bool {
-        replica.isPartial ? queue.hasAny(in: slot) : queue.hasAny(in: replica)
-    }
-
-    func waiting(in replica: Replica) -> [HeldRequest] {
-        queue[replica].map { line in (0..<line.requests.count).map { line.requests[$0] } } ?? []
-    }
-
-    func isIdle(_ replica: Replica) -> Bool {
-        !queue.hasAny(in: replica) && isClear(replica, .longCommand)
-    }
-
-    func hold(
-        _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, since: Instant? = nil, awaited: Awaited? = nil
-    ) {
-        guard queue[replica]?.requests.count ?? 0 < Limits.requestsInFlightMax else {
-            let reason: String = "slot \(request.slot) is busy or changing hands, and too many requests wait for it"
-            return responder.respond(.outcome(.busy(reason)), to: request.number, at: origin)
-        }
-        queue.append(HeldRequest(request: request, origin: origin, since: since ?? now, awaited: awaited), to: replica)
-    }
-
-    /// Takes back a request that was admitted and has had no effect. It goes ahead of those that came after it.
-    func holdFirst(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, awaited: Awaited?) {
-        let first: HeldRequest = HeldRequest(request: request, origin: origin, since: now, awaited: awaited)
-        for held in [first] + queue.takeAll(of: replica) { queue.append(held, to: replica) }
-        blockedShards.insert(replica.shard)
-    }
-
     /// The shard's state has changed: decides again on all that wait for it.
     func resume(_ replica: Replica) {
-        for item in queue.takeAll(of: replica) where !isAbandoned(item) { dispatch(item) }
+        for item in queue.takeAll(of: replica) where !waitingRequests.isAbandoned(item) { dispatch(item) }
     }
 
-    private func dispatch(_ held: HeldRequest) {
+    func dispatch(_ held: HeldRequest) {
         dispatch(held.request, from: held.origin, since: held.since, awaited: held.awaited)
-    }
-
-    private func noteBlocked(_ replica: Replica) {
-        blockedShards.insert(replica.shard)
-        if !replicator.hasRoom(replica), !fullShards.contains(where: { $0 === replica }) { fullShards.append(replica) }
-    }
-
-    /// Whether a full log is half empty again. Resuming walks the whole line, which pays only for many writes.
-    var hasDrainedLog: Bool {
-        fullShards.contains {
-            $0.log.pendingCount <= settings.pendingWritesMax / 2 && $0.log.pendingBytes <= Limits.pendingBytesPerSlotMax / 2
-        }
     }
 
     /// Call this when a lock is released, or a log has drained.
     func resumeBlocked() {
-        guard !blockedShards.isEmpty else { return }
-        fullShards = []
+        guard !waitingRequests.blockedShards.isEmpty else { return }
+        waitingRequests.fullShards = []
         // The oldest comes first, since one slot may use up every turn.
-        let shards: [ShardID] = blockedShards.take().map { (queue[replica($0)]?.requests.first?.since ?? now, $0) }.sorted(by: <)
+        let shards: [ShardID] = waitingRequests.blockedShards.take().map {
+            (queue[replica($0)]?.requests.first?.since ?? now, $0)
+        }.sorted(by: <)
             .map(\.1)
         for replica in shards.map(replica) where replica.leadership != nil {
             if let line = queue[replica] { expire(line, isBlocked: true) }
@@ -261,42 +199,26 @@ package final class Admission: ServingPart {
             if blockedClients.areAny {
                 held = held.filter(\.request.isOfWokenClient) + held.filter { !$0.request.isOfWokenClient }[...]
             }
-            while let item = held.first, !hasPartialLocks(replica, obstacles(in: replica)),
-                !isBlocked(item.request, in: replica, by: obstacles(in: replica))
+            while let item = held.first, !hasPartialLocks(replica, clearance.obstacles(in: replica)),
+                !isBlocked(item.request, in: replica, by: clearance.obstacles(in: replica))
             {
                 held.removeFirst()
                 dispatch(item)
             }
             // A lock that was just taken may be one that some of them must not wait for.
-            let isPartlyLocked: Bool = hasPartialLocks(replica, obstacles(in: replica))
+            let isPartlyLocked: Bool = hasPartialLocks(replica, clearance.obstacles(in: replica))
             for item in held {
                 if isPartlyLocked || passesLock(item.request) { dispatch(item) } else { queue.append(item, to: replica) }
             }
-            if !held.isEmpty { noteBlocked(replica) }
+            if !held.isEmpty { waitingRequests.noteBlocked(replica) }
         }
     }
 
     // MARK: Deadlines
 
-    /// How long a request has waited, without local stalls and the time allowed for large values.
-    private func age(of held: HeldRequest) -> Duration {
-        held.origin == .coordinator
-            ? replicator.timeoutClock.since(held.since) : now.since(held.since + replicator.sizeAllowance.span)
-    }
-
-    /// Whether its coordinator has given it up.
-    private func isAbandoned(_ held: HeldRequest) -> Bool { age(of: held) >= settings.requestTimeout }
-
-    /// Whether too little time is left to run it and answer. The margin is larger for a disk that is known to be slow, and largest
-    /// behind large writes: a write that is appended too late ends with an unknown outcome.
-    func isOverdue(_ held: HeldRequest, isParked: Bool) -> Bool {
-        let isBehindLargeWrites: Bool = replica(held.request.slot).log.pendingBytes > Limits.pendingBytesPerSlotMax / 2
-        return age(of: held) >= settings.requestTimeout / 8 * (isBehindLargeWrites ? 4 : isParked ? 6 : 7)
-    }
-
     func onTick() {
-        for line in queue.lines(with: { isOverdue($0, isParked: true) }) {
-            expire(line, isBlocked: blockedShards.contains(line.key.shard))
+        for line in queue.lines(with: { waitingRequests.isOverdue($0, isParked: true) }) {
+            expire(line, isBlocked: waitingRequests.blockedShards.contains(line.key.shard))
         }
         resumeBlocked()
     }
@@ -305,33 +227,16 @@ package final class Admission: ServingPart {
     /// of leader it waits on instead, until its coordinator gives it up.
     private func expire(_ line: WaitQueue.Line, isBlocked: Bool) {
         let (replica, isParked): (Replica, Bool) = (replica(line.key.shard), line.key.isParked)
-        guard line.contains(where: { isOverdue($0, isParked: isParked) }) else { return }
+        guard line.contains(where: { waitingRequests.isOverdue($0, isParked: isParked) }) else { return }
         queue.filter(line) { held in
-            guard isOverdue(held, isParked: isParked) else { return true }
+            guard waitingRequests.isOverdue(held, isParked: isParked) else { return true }
             guard let outcome = isParked ? shed(held) : refusal(in: held.request.slot, replica, isBlocked: isBlocked) else {
-                return !isAbandoned(held)
+                return !waitingRequests.isAbandoned(held)
             }
             responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
             return false
         }
         if !isParked { replicator.attend(replica) }
-    }
-
-    /// Restarts the timeout of each request whose coordinator `isTold` to wait on.
-    func renewWaiting(in replica: Replica, isTold: (HeldRequest) -> Bool) {
-        queue.filter(queue[replica]) { held in
-            if !isAbandoned(held), isTold(held) { held.since = now }
-            return true
-        }
-    }
-
-    /// - Parameter refusal: returns nil for a request that waits on.
-    func refuseWaiting(in replica: Replica, with refusal: (HeldRequest) -> Outcome?) {
-        queue.filter(queue[replica]) { held in
-            guard let outcome = refusal(held) else { return true }
-            responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
-            return false
-        }
     }
 
     /// Counts a request that the disk is too slow for, and returns its refusal.
@@ -346,19 +251,19 @@ package final class Admission: ServingPart {
         guard replica.leadership != nil else { return nil }
         if let reason = integrity.stopReason(replica) { return .unavailable(reason) }
         guard isBlocked else { return nil }
-        if readPath.isFull { return .busy("too many large reads are under way") }
+        if heldReads.isFull { return .busy("too many large reads are under way") }
         if !replicator.hasRoom(replica) { return .busy("too many writes of slot \(replica.shard) are under way") }
         return .busy(
-            stuckReason(replica) ?? lockReason(in: slot, replica)
+            stuckReason(replica) ?? slotLocks.lockReason(in: slot, replica)
                 ?? "slow scripts, or keys that change their database, keep \(me.node) busy")
     }
 
     private func stuckReason(_ replica: Replica) -> String? {
-        isStuck(replica) ? "writes of slot \(replica.shard) wait for their majority" : nil
+        clearance.isStuck(replica) ? "writes of slot \(replica.shard) wait for their majority" : nil
     }
 
     var exceededBounds: [Bound] {
-        let unfollowed: Int = census.steady.lazy.map(replica).count { !isFollowed($0, by: $0.memberCount - 1) }
+        let unfollowed: Int = census.steady.lazy.map(replica).count { !clearance.isFollowed($0, by: $0.memberCount - 1) }
         var found: [Bound] = []
         found.check("held requests", queue.longestCount, max: Limits.requestsInFlightMax)
         found.check("parked requests", queue.parkedCount, max: Limits.requestsInFlightMax)

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -8,7 +9,7 @@ import TorcWire
 ///
 /// Invariant: a held request counts as new only when its coordinator has been told to wait for it. So, as elsewhere, the leader
 /// does not carry out what was given up long ago, unless the notice was lost.
-package final class BusyNotices: ServingPart {
+package final class BusyNotices: ReplicatorAccess {
     private var nextNoticeAt: Instant = .zero
 
     /// After this long without a commit, a shard counts as stuck rather than busy.
@@ -16,22 +17,47 @@ package final class BusyNotices: ServingPart {
     /// Added for each MiB that is uncommitted. A member whose RocksDB is far behind acknowledges only as fast as that catches up.
     private static let commitPatiencePerMiB: Duration = .milliseconds(250)
 
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let lockTable: LockTable
+    private let queue: WaitQueue
+    private let runState: RunState
+    private let snapshots: Snapshots
+    private let responder: Responder
+    private let mirrorHold: MirrorHold
+    private let clearance: Clearance
+    private let waitingRequests: WaitingRequests
+    private let slotLocks: SlotLocks
+    private let reservations: Reservations
+    private let keyLocks: KeyLocks
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ queue: WaitQueue,
+        _ runState: RunState, _ snapshots: Snapshots, _ responder: Responder, _ mirrorHold: MirrorHold, _ clearance: Clearance,
+        _ waitingRequests: WaitingRequests, _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks
+    ) {
+        (self.replicator, self.config, self.lockTable, self.queue) = (replicator, config, lockTable, queue)
+        (self.runState, self.snapshots, self.responder, self.mirrorHold) = (runState, snapshots, responder, mirrorHold)
+        (self.clearance, self.waitingRequests, self.slotLocks) = (clearance, waitingRequests, slotLocks)
+        (self.reservations, self.keyLocks) = (reservations, keyLocks)
+    }
+
     /// Every tick.
     func onTick() {
-        executor.clearOverrun()
-        for command in longCommands.commands where command.runsScript && command.runTime >= service.settings.busyAfter {
+        runState.clearOverrun()
+        for command in lockTable.longCommands where command.runsScript && command.runTime >= config.settings.busyAfter {
             refuseHeld(behind: command)
         }
-        guard now >= nextNoticeAt, !admission.blockedShards.isEmpty || !longCommands.commands.isEmpty else { return }
+        guard now >= nextNoticeAt, !waitingRequests.blockedShards.isEmpty || !lockTable.longCommands.isEmpty else { return }
         nextNoticeAt = now + settings.requestTimeout / 8
-        var shards: ShardSet = admission.blockedShards
-        for command in longCommands.commands { shards.insert(replicator.shard(of: command.request.slot)) }
+        var shards: ShardSet = waitingRequests.blockedShards
+        for command in lockTable.longCommands { shards.insert(replicator.shard(of: command.request.slot)) }
         for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
             refuseHeldByScripts(in: replica)
-            for command in longCommands.commands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
+            for command in lockTable.longCommands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
             var renewed: Set<WaitQueue.Sender> = []
-            admission.renewWaiting(in: replica) { held in
+            waitingRequests.renewWaiting(in: replica) { held in
                 guard replica.isPartial else { return tellToWait(for: held.request, at: held.origin) }
                 // Work in other slots or on other keys must not keep a request alive whose own obstacle is stuck.
                 let sender: WaitQueue.Sender = WaitQueue.Sender(of: held.request, from: held.origin, isPartial: true)
@@ -39,17 +65,17 @@ package final class BusyNotices: ServingPart {
                 renewed.insert(sender)
                 return tellToWait(for: held.request, at: held.origin)
             }
-            executor.snapshots.renew(in: replica, now: now)
+            snapshots.renew(in: replica, now: now)
         }
     }
 
     /// True if the shard works on a long command or transaction, its own or one that an earlier leader has left, and is getting on with it.
     private func isBusy(_ replica: Replica) -> Bool {
         guard
-            !longCommands.commands(in: replica).isEmpty || mirrorHold.isAtWork(in: replica)
+            !lockTable.longCommands(in: replica).isEmpty || mirrorHold.isAtWork(in: replica)
                 || reservations.all(in: replica).contains(where: { isAtWork($0) || isFresh($0) })
                 || lockTable.lockedSlots(of: replica).contains(where: resolvesEffects),
-            admission.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
+            clearance.isClear(replica, .forAnswer), replica.configuration.map(replicator.reachesMajority) == true
         else { return false }
         guard let oldest = replica.log.entries(after: replica.log.commit).first else { return true }
         let bytes: Int = replica.log.entries(after: replica.log.commit).reduce(0) { $0 + $1.size }
@@ -60,7 +86,7 @@ package final class BusyNotices: ServingPart {
     private func waitsForWork(_ held: HeldRequest, _ replica: Replica) -> Bool {
         let slot: Slot = held.request.slot
         // A fetch may wait for any slot of its span, or behind one that does.
-        if admission.queue.hasSpan(in: replica), held.request.operation.isStep {
+        if queue.hasSpan(in: replica), held.request.operation.isStep {
             return held.request.operation.fetch?.isBrief != true
         }
         if lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica) { return true }
@@ -71,22 +97,22 @@ package final class BusyNotices: ServingPart {
 
     private func holders(against held: HeldRequest, _ replica: Replica) -> [Reservation] {
         let slot: Slot = held.request.slot
-        return lockTable.hasStoredLock(at: slot, replica) || admission.queue.hasClaim(on: slot)
+        return lockTable.hasStoredLock(at: slot, replica) || queue.hasClaim(on: slot)
             ? lockTable.reservations(in: slot) : keyLocks.holders(against: held, replica)
     }
 
     /// The same rule as for a script that runs here, for one that runs at its client's node.
     private func refuseHeldByScripts(in replica: Replica) {
         func isOverdue(_ held: Reservation) -> Bool {
-            held.runsScript && !held.isPrepared && now.since(held.since) >= service.settings.busyAfter
+            held.runsScript && !held.isPrepared && now.since(held.since) >= config.settings.busyAfter
         }
         guard reservations.all(in: replica).contains(where: isOverdue) else { return }
         // The queue cannot be asked while it is filtered.
         let refused: Set<RequestID> = Set(
-            admission.waiting(in: replica).filter { held in
+            waitingRequests.waiting(in: replica).filter { held in
                 holders(against: held, replica).contains { isOverdue($0) && $0.owner != held.request.operation.fetch?.owner }
             }.map(\.request.request))
-        admission.refuseWaiting(in: replica) { refused.contains($0.request.request) ? .busy(Outcome.busyScript) : nil }
+        waitingRequests.refuseWaiting(in: replica) { refused.contains($0.request.request) ? .busy(Outcome.busyScript) : nil }
     }
 
     private func isAtWork(_ held: Reservation) -> Bool { held.isLong && reservations.isActive(held) }
@@ -108,11 +134,11 @@ package final class BusyNotices: ServingPart {
     private func refuseHeld(behind script: LongCommand) {
         let replica: Replica = replica(script.request.slot)
         let sender: WaitQueue.Sender = WaitQueue.Sender(of: script.request, from: script.origin, isPartial: false)
-        admission.refuseWaiting(in: replica) { held in
+        waitingRequests.refuseWaiting(in: replica) { held in
             if held.request.lane != .own, WaitQueue.Sender(of: held.request, from: held.origin, isPartial: false) == sender {
                 return nil
             }
-            let homes: [Slot] = admission.homes(of: held.request, in: replica, awaited: held.awaited)
+            let homes: [Slot] = clearance.homes(of: held.request, in: replica, awaited: held.awaited)
             let isKeptOut: Bool = homes.contains(where: script.homes.contains)
             return isKeptOut && held.request.request != script.request.request ? .busy(Outcome.busyScript) : nil
         }

@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -7,7 +8,12 @@ import TorcWire
 ///
 /// Invariant: nothing changes a held key or flushes its database, and no upkeep runs in its slot. Reads pass, and see the state from
 /// before the command.
-final class HeldKeyRules: ServingPart {
+final class HeldKeyRules: ReplicatorAccess {
+    let replicator: Replicator
+    private let lockTable: LockTable
+
+    init(_ replicator: Replicator, _ lockTable: LockTable) { (self.replicator, self.lockTable) = (replicator, lockTable) }
+
     /// Whether the request may start. A procedure shows its keys only by running, so `conflict` judges it afterwards.
     func lets(_ request: ForwardedRequest, passAt home: Slot) -> Bool {
         guard let command = lockTable.longCommand(at: home), let held = command.heldKeys else { return false }
@@ -28,7 +34,7 @@ final class HeldKeyRules: ServingPart {
 
     /// A database in which the draft changes what a long command holds. The draft has to be thrown away unless this is nil.
     func conflict(of draft: Draft) -> Database? {
-        for command in longCommands.commands where !has(.writeHeldKeys) {
+        for command in lockTable.longCommands where !has(.writeHeldKeys) {
             guard let held = command.heldKeys else { continue }
             let flushed: [Database] = draft.databasesUnderFlush.filter(draft.hasFlushed)
             if held.areChanged(by: draft) || flushed.contains(where: { command.homes.contains($0.home(in: draft.shard)) }) {
@@ -38,14 +44,7 @@ final class HeldKeyRules: ServingPart {
         return nil
     }
 
-    /// Whether the command has to start again and hold its databases. A database that lives in one slot cannot evict while a key there is
-    /// held, so its writes must wait before it grows far beyond its `maxmemory`.
-    func mustGiveUp(_ held: HeldKeys) -> Bool {
-        held.areInsufficient(at: wallTime)
-            || memory.hasMemoryLimits && held.slots.contains { Database(in: $0).map(evictor.isFarBehind) == true }
-    }
-
     func holdsAnyKey(in slot: Slot) -> Bool {
-        !has(.collectUnderHeldKeys) && longCommands.commands.contains { $0.heldKeys?.containAny(in: slot) == true }
+        !has(.collectUnderHeldKeys) && lockTable.longCommands.contains { $0.heldKeys?.containAny(in: slot) == true }
     }
 }

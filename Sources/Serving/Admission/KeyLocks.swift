@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -23,80 +24,39 @@ struct Claim {
 ///
 /// Invariants: while a transaction holds a key, nobody else changes it or its pages, and nobody reads it unless the lock is shared.
 /// A transaction waits only for older or prepared ones, and other work holds nothing while it waits. So there is no deadlock.
-final class KeyLocks: ServingPart {
-    /// A brief span waits for no reservation that is older than this.
-    private static let briefPatience: Duration = .milliseconds(200)
+final class KeyLocks: ReplicatorAccess {
+    let replicator: Replicator
+    private let lockTable: LockTable
+    private let queue: WaitQueue
+    private let reservations: Reservations
 
-    /// Whether the request has to wait. If it need not, the younger reservations in its way have been ended.
-    /// - Parameters:
-    ///   - awaited: what an earlier run of its procedure has found locked.
-    ///   - since: when it began to wait.
-    func blocks(_ request: ForwardedRequest, awaited: Claim?, since: Instant, _ replica: Replica) -> Bool {
-        if case .crossSlot(.bundle(let step)) = request.operation { return blocks(step, awaited: awaited, replica) }
-        if case .crossSlot(let step) = request.operation { return blocks(step, in: request.slot, replica) }
-        guard lockTable.mayBlock(request.slot, replica), !has(.servePastKeyLocks),
-            let claim = awaited ?? claim(of: request, replica)
-        else { return false }
-        return !endAll(holders(against: claim, replica), if: { $0.since > since }, replica)
-    }
-
-    private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
-        guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
-        // The requests that have waited for a lock get it first.
-        if fetch.ticket == nil,
-            slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || yieldsToClaim(fetch.owner, in: slot)
-                || yieldsToSpan(fetch.owner, replica)
-        {
-            return true
-        }
-        // A transaction that has lost its reservation is told so at once.
-        guard fetch.span != nil || lockTable.mayBlock(slot, replica),
-            fetch.ticket.map({ reservations.reservation($0, in: slot) != nil }) ?? true
-        else { return false }
-        let holders: [Reservation] = holders(against: fetch, in: slot, replica)
-        if fetch.span != nil, fetch.isBrief, holders.contains(where: { now.since($0.since) > Self.briefPatience }) {
-            return false
-        }
-        return !endAll(holders, if: { fetch.owner < $0.owner }, replica)
-    }
-
-    /// A part shows its keys only by running. One that is being prepared waits only for the end of the turn, or for a cut.
-    private func blocks(_ step: BundleStep, awaited: Claim?, _ replica: Replica) -> Bool {
-        switch step {
-        case .run(let part, let isShared):
-            slotLocks.isAnyFreed || executor.isTurnLong() || lockDrain.isUnderWay(in: replica)
-                || !isShared && admission.isStuck(replica) || yieldsToSpan(part.owner, replica)
-                || awaited.map { !wound(holdersOf: $0, for: part.owner, replica) } == true
-        case .prepare(let part, let participants, let cut):
-            !part.commands.isEmpty && (slotLocks.isAnyFreed || executor.isTurnLong())
-                || participants.count > 1 && backupCuts.holdsBack(cut: cut, replica)
-        case .validate, .release, .commit, .abort, .forget, .inquire: false
-        }
+    init(_ replicator: Replicator, _ lockTable: LockTable, _ queue: WaitQueue, _ reservations: Reservations) {
+        (self.replicator, self.lockTable, self.queue, self.reservations) = (replicator, lockTable, queue, reservations)
     }
 
     /// Whether a part that has run may lock its keys now. If so, the younger reservations in its way have been ended.
     func makeWay(for owner: TransactionID, in slots: [Slot], against conflict: Claim?, _ replica: Replica) -> Bool {
-        let (queue, reservations): (WaitQueue, Reservations) = (admission.queue, reservations)
+        let (queue, reservations): (WaitQueue, Reservations) = (queue, reservations)
         let yields: Bool = slots.contains {
             reservations.mustPause(in: $0) || queue.hasClaim(on: $0) && yieldsToClaim(owner, in: $0)
         }
         return !yields && !yieldsToSpan(owner, replica) && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
     }
 
-    private func wound(holdersOf claim: Claim, for owner: TransactionID, _ replica: Replica) -> Bool {
+    func wound(holdersOf claim: Claim, for owner: TransactionID, _ replica: Replica) -> Bool {
         endAll(holders(against: claim, replica), if: { owner < $0.owner }, replica)
     }
 
     /// A request that needs the whole slot would starve if new transactions kept locking its keys. An older transaction than the
     /// present holders does not yield, since they may be waiting for it.
-    private func yieldsToClaim(_ owner: TransactionID, in slot: Slot) -> Bool {
-        admission.queue.hasClaim(on: slot)
+    func yieldsToClaim(_ owner: TransactionID, in slot: Slot) -> Bool {
+        queue.hasClaim(on: slot)
             && lockTable.reservations(in: slot).allSatisfy { $0.isPrepared || $0.owner < owner }
     }
 
     /// The same for a request that needs many slots of the shard.
-    private func yieldsToSpan(_ owner: TransactionID, _ replica: Replica) -> Bool {
-        admission.queue.hasSpan(in: replica) && reservations.all(in: replica).allSatisfy { $0.isPrepared || $0.owner < owner }
+    func yieldsToSpan(_ owner: TransactionID, _ replica: Replica) -> Bool {
+        queue.hasSpan(in: replica) && reservations.all(in: replica).allSatisfy { $0.isPrepared || $0.owner < owner }
     }
 
     /// The reservations that a waiting request waits for.
@@ -114,13 +74,13 @@ final class KeyLocks: ServingPart {
     }
 
     /// Ends the reservations only if that clears the way.
-    private func endAll(_ holders: [Reservation], if isYounger: (Reservation) -> Bool, _ replica: Replica) -> Bool {
+    func endAll(_ holders: [Reservation], if isYounger: (Reservation) -> Bool, _ replica: Replica) -> Bool {
         guard holders.allSatisfy({ !$0.isPrepared && isYounger($0) }) else { return false }
         for holder in holders { reservations.end(holder, replica) }
         return true
     }
 
-    private func holders(against claim: Claim, _ replica: Replica) -> [Reservation] {
+    func holders(against claim: Claim, _ replica: Replica) -> [Reservation] {
         let found: [Reservation] =
             switch claim.scope {
             case .keys(let keys): keys.flatMap { key in lockTable.reservations(in: key.slot).filter { $0.holds(key.name) } }
@@ -132,7 +92,7 @@ final class KeyLocks: ServingPart {
     }
 
     /// Has each reservation once, although a span is in hundreds of slots.
-    private func holders(ofSlotsWhere isWanted: (Slot) -> Bool, _ replica: Replica) -> [Reservation] {
+    func holders(ofSlotsWhere isWanted: (Slot) -> Bool, _ replica: Replica) -> [Reservation] {
         var seen: Set<Version> = []
         return lockTable.heldSlots(of: replica).filter(isWanted).flatMap(lockTable.reservations).filter {
             $0.holdsAnyKey && seen.insert($0.ticket).inserted
@@ -140,7 +100,7 @@ final class KeyLocks: ServingPart {
     }
 
     /// Nil if the request uses no key, or shows its keys only by running.
-    private func claim(of request: ForwardedRequest, _ replica: Replica) -> Claim? {
+    func claim(of request: ForwardedRequest, _ replica: Replica) -> Claim? {
         let slot: Slot = request.slot
         func claim(_ names: [[UInt8]]) -> Claim {
             let keys: [RecordKey] = names.map {

@@ -29,6 +29,10 @@ package final class LockTable {
         replica.spansRing ? database.home(in: replica.shard) : slot
     }
 
+    /// In the order of their next steps.
+    var longCommands: [LongCommand] = []
+
+    func longCommands(in replica: Replica) -> [LongCommand] { longCommands.filter { replica.holds($0.request.slot) } }
     func longCommand(at slot: Slot) -> LongCommand? { rows.isEmpty ? nil : rows[slot.index].longCommand }
     func reservations(in slot: Slot) -> [Reservation] { rows.isEmpty ? [] : rows[slot.index].reservations }
     func lastLock(at slot: Slot) -> Version { rows.isEmpty ? .zero : rows[slot.index].lockedAt }

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -12,28 +13,38 @@ import TorcWire
 ///
 /// Writes wait before the log, not in it. There they could not be refused any more, and once the queue outgrew the request timeout
 /// every write would be carried out too late to be acknowledged.
-package final class Parking: ServingPart {
-    private let queue: WaitQueue
+package final class Parking: ReplicatorAccess {
     /// The lines that wait for a fetch, in the order of the fetches.
     private var fetching: Deque<(fetch: UInt64, line: WaitQueue.Line)> = Deque()
-    /// The lines whose first request is a write for which the node has no capacity yet. They take turns.
-    private var awaitingAdmission: Deque<WaitQueue.Line> = Deque()
 
-    /// Pending writes of one slot at which no more are admitted: its other members may be the slow ones.
-    private static let admittedWritesPerSlotMax: Int = 512
     /// After so many fetches a request reads on the loop. A collection needs one for each level of its trees.
     private static let roundsMax: Int = 32
     /// Requests of one connection whose declared keys are fetched together.
     private static let lookAheadMax: Int = 64
 
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let queue: WaitQueue
+    private let runState: RunState
+    private let responder: Responder
+    private let cold: ColdReads
+    private let clearance: Clearance
+    private let waitingRequests: WaitingRequests
+    private let admission: Admission
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ queue: WaitQueue, _ runState: RunState,
+        _ responder: Responder, _ cold: ColdReads, _ clearance: Clearance, _ waitingRequests: WaitingRequests,
+        _ admission: Admission
+    ) {
+        (self.replicator, self.config, self.queue, self.runState) = (replicator, config, queue, runState)
+        (self.responder, self.cold, self.clearance, self.waitingRequests) = (responder, cold, clearance, waitingRequests)
+        self.admission = admission
+    }
+
     private enum Obstacle {
         case fetch(UInt64)
         case overload
-    }
-
-    init(_ replicator: Replicator, _ queue: WaitQueue) {
-        self.queue = queue
-        super.init(replicator)
     }
 
     package var parkedCount: Int { queue.parkedCount }
@@ -44,28 +55,16 @@ package final class Parking: ServingPart {
         replicator.isBeyondMemory && line(lane, origin, slot) != nil
     }
 
-    /// Whether a write that has just arrived must wait for admission.
-    @inline(__always)
-    func mustAwaitAdmission(_ replica: Replica) -> Bool {
-        replicator.isBeyondMemory && (!awaitingAdmission.isEmpty || isOverloaded(replica))
-    }
-
     @inline(never)
     private func line(_ lane: Lane, _ origin: Origin, _ slot: Slot) -> WaitQueue.Line? {
         queue.parkedCount == 0 || has(.passParkedRequests)
             ? nil : queue[WaitQueue.Key(replicator.shard(of: slot), lane, of: origin)]
     }
 
-    @inline(never)
-    private func isOverloaded(_ replica: Replica) -> Bool {
-        guard let store = replicator.coldStore, store.isBeyondMemory else { return false }
-        return replica.log.pendingCount >= Self.admittedWritesPerSlotMax || store.isOverloaded
-    }
-
     func dispatchOrPark(_ item: HeldRequest) {
         let request: ForwardedRequest = item.request
         let isBehind: Bool = isBehindParked(request.lane, of: item.origin, in: request.slot)
-        let isLate: Bool = !isBehind && needsAdmission(request) && mustAwaitAdmission(replica(request.slot))
+        let isLate: Bool = !isBehind && needsAdmission(request) && waitingRequests.mustAwaitAdmission(replica(request.slot))
         if !isBehind, !isLate, tryToDispatch(item, mayDrop: true) { return }
         guard queue.parkedCount < Limits.requestsInFlightMax else { return refuse(item) }
         let line: WaitQueue.Line = queue.append(item, to: replica(request.slot), isParked: true)
@@ -83,7 +82,7 @@ package final class Parking: ServingPart {
         guard request.operation.isWrite, !request.isResend, request.lane != .own,
             case let replica = replica(request.slot), replica.leadership != nil
         else { return false }
-        return !admission.locks(against: request, in: replica).includeAny(.longCommand)
+        return !clearance.locks(against: request, in: replica).includeAny(.longCommand)
     }
 
     /// - Returns: false if nothing was done, because the keys in `ColdReads.missedKeys` are cold.
@@ -139,7 +138,7 @@ package final class Parking: ServingPart {
         switch request.operation {
         case .get, .write: return [RecordKey(slot: request.slot, name: request.key)]
         case .procedure(let procedure) where request.operation.isOf(request.slot, replica):
-            return (executor.runner?.declaredKeys(of: procedure, in: service.layout) ?? []).map { key, database in
+            return (runState.runner?.declaredKeys(of: procedure, in: config.layout) ?? []).map { key, database in
                 RecordKey(slot: replica.spansRing ? database.slot(of: key) : request.slot, name: database.name(of: key))
             }.filter { replica.holds($0.slot) }
         case .procedure, .query, .batch, .lock, .crossSlot, .mirror: return []
@@ -151,7 +150,7 @@ package final class Parking: ServingPart {
     private func enlist(_ line: WaitQueue.Line, _ obstacle: Obstacle) {
         switch obstacle {
         case .fetch(let number): fetching.append((number, line))
-        case .overload: awaitingAdmission.append(line)
+        case .overload: waitingRequests.awaitingAdmission.append(line)
         }
     }
 
@@ -170,11 +169,11 @@ package final class Parking: ServingPart {
 
     /// - Returns: nil if the request has been dealt with.
     private func obstacle(to item: HeldRequest, firstOf line: WaitQueue.Line) -> Obstacle? {
-        guard !admission.isOverdue(item, isParked: true) else {
+        guard !waitingRequests.isOverdue(item, isParked: true) else {
             refuse(item)
             return nil
         }
-        if needsAdmission(item.request), isOverloaded(replica(line.key.shard)) { return .overload }
+        if needsAdmission(item.request), waitingRequests.isOverloaded(replica(line.key.shard)) { return .overload }
         while !tryToDispatch(item, mayDrop: mayFetchAgain(line)) {
             if let obstacle = fetchMisses(of: line) { return obstacle }
         }
@@ -186,8 +185,8 @@ package final class Parking: ServingPart {
         guard let store = replicator.coldStore else { return }
         let fetched: UInt64 = store.takeFetched()
         while fetching.first?.fetch ?? .max <= fetched, let line = fetching.popFirst()?.line { workOff(line) }
-        for _ in 0..<awaitingAdmission.count {
-            guard !store.isOverloaded, let line = awaitingAdmission.popFirst() else { break }
+        for _ in 0..<waitingRequests.awaitingAdmission.count {
+            guard !store.isOverloaded, let line = waitingRequests.awaitingAdmission.popFirst() else { break }
             workOff(line)
         }
     }
@@ -201,8 +200,17 @@ package final class Parking: ServingPart {
         for _ in 0..<fetching.count {
             if let next = fetching.popFirst(), !next.line.requests.isEmpty { fetching.append(next) }
         }
-        for _ in 0..<awaitingAdmission.count {
-            if let line = awaitingAdmission.popFirst(), !line.requests.isEmpty { awaitingAdmission.append(line) }
+        for _ in 0..<waitingRequests.awaitingAdmission.count {
+            if let line = waitingRequests.awaitingAdmission.popFirst(), !line.requests.isEmpty {
+                waitingRequests.awaitingAdmission.append(line)
+            }
         }
+    }
+
+    /// A request has arrived.
+    @inline(__always)
+    package func admit(_ request: ForwardedRequest, from origin: Origin) {
+        guard replicator.isBeyondMemory else { return admission.dispatch(request, from: origin) }
+        dispatchOrPark(HeldRequest(request: request, origin: origin, since: now))
     }
 }

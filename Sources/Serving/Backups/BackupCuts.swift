@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -8,26 +9,36 @@ import TorcWire
 ///
 /// Invariant: once a slot has been read at a cut, or is marked with it, every transaction that reserves the slot comes after that cut, and
 /// marks all its slots so.
-final class BackupCuts: ServingPart {
+final class BackupCuts: ReplicatorAccess {
     private var cuts: Cuts { didSet { replicator.reportsEntries = areMarksRead } }
     /// True while the change feed has a follower, for which every cut counts as open.
     var isFollowed: Bool = false { didSet { replicator.reportsEntries = areMarksRead } }
 
     private var areMarksRead: Bool { cuts.isAnyOpen || isFollowed }
 
-    private(set) lazy var lineages: Lineages = attached(Lineages(replicator))
-
     var snapshotBytes: Int { cuts.bytes }
-
-    override init(_ replicator: Replicator) {
-        cuts = Cuts(now: replicator.now)
-        super.init(replicator)
-    }
 
     private static let markPatience: Duration = .milliseconds(500)
     private static let cutRenewalInterval: Duration = .seconds(1)
     /// A cut further ahead of the ring's time is ignored. It cannot be this ring's, and would force later cuts above it.
     private static let cutLeadMillisecondsMax: UInt64 = 24 * 3_600 * 1_000
+
+    let replicator: Replicator
+    private let config: ServingConfiguration
+    private let lockTable: LockTable
+    private let keyspace: Keyspace
+    private let reservations: Reservations
+    private let writeSets: WriteSets
+    private let lineages: Lineages
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
+        _ reservations: Reservations, _ writeSets: WriteSets, _ lineages: Lineages
+    ) {
+        (self.replicator, self.config, self.lockTable, self.keyspace) = (replicator, config, lockTable, keyspace)
+        (self.reservations, self.writeSets, self.lineages) = (reservations, writeSets, lineages)
+        cuts = Cuts(now: replicator.now)
+    }
 
     // MARK: Spreading cuts
 
@@ -109,12 +120,7 @@ final class BackupCuts: ServingPart {
         lineages.put(stored, in: draft, replica)
     }
 
-    /// The shard's mark after all writes in the log.
-    func mark(of replica: Replica) -> CutMark? {
-        keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }
-    }
-
-    func latestMark(of replica: Replica) -> UInt64 { mark(of: replica)?.number ?? 0 }
+    func latestMark(of replica: Replica) -> UInt64 { lineages.mark(of: replica)?.number ?? 0 }
 
     /// Whether some effects in the shard are prepared, staged or written ahead, and not yet applied.
     ///
@@ -123,7 +129,7 @@ final class BackupCuts: ServingPart {
     func hasUnresolvedLocks(_ replica: Replica) -> Bool {
         let countsWriters: Bool = replica.spansRing && !has(.markAmidTransactions)
         return reservations.all(in: replica).contains { $0.isPrepared || countsWriters && !$0.isShared }
-            || longCommands.commands(in: replica).contains { $0.pagesWrittenAt != nil }
+            || lockTable.longCommands(in: replica).contains { $0.pagesWrittenAt != nil }
             || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
     }
 
@@ -159,12 +165,12 @@ final class BackupCuts: ServingPart {
         guard let highest = (marks + open).max(), !has(.reshapeWithoutCutMarks), highest > 0, let version = replica.nextVersion
         else { return }
         var passed: CutMark = CutMark(number: highest, forbidsSnapshot: true)
-        passed.lineage = mark(of: replica)?.lineage ?? Lineage()
+        passed.lineage = lineages.mark(of: replica)?.lineage ?? Lineage()
         lineages.advance(&passed, to: version, in: replica)
-        passed.lineage.include(replicas.dropFirst().compactMap { mark(of: $0)?.lineage })
+        passed.lineage.include(replicas.dropFirst().compactMap { lineages.mark(of: $0)?.lineage })
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
         for slot in firstSlots { draft.put(CutMark.name(in: slot), in: slot, passed.write) }
-        propose(draft, in: replica)
+        writeSets.propose(draft, in: replica)
     }
 
     /// A backup survives a split. After a merge it starts again, unless it had not reached any of the shards.
@@ -191,7 +197,7 @@ final class BackupCuts: ServingPart {
         guard cuts[cut.number]?.cut.isClosed == false, let version = replica.nextVersion else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
         write(CutMark(number: cut.number), in: draft, replica)
-        propose(draft, in: replica)
+        writeSets.propose(draft, in: replica)
     }
 
     /// Nil if the mark is corrupt.
@@ -264,7 +270,7 @@ extension BackupCuts {
             }
             cuts.bytes += snapshot.bytes - bytesBefore
         }
-        return isValid && cuts.bytes <= service.settings.snapshotBytesMax
+        return isValid && cuts.bytes <= config.settings.snapshotBytesMax
     }
 
     /// Drops expired cuts and stale snapshots.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -6,9 +7,17 @@ import TorcStore
 /// Reads a slot for a backup, one `SlotPiece` at a time.
 ///
 /// A page has at least one entry, and otherwise at most `chunkBytesMax`. All pages at one cut are of the same version.
-final class BackupReader: ServingPart {
+final class BackupReader: ReplicatorAccess {
     /// The most table runs to scan for a page that skips known or flushed entries.
     private static let runsMax = 4
+
+    let replicator: Replicator
+    private let keyspace: Keyspace
+    private let backupCuts: BackupCuts
+
+    init(_ replicator: Replicator, _ keyspace: Keyspace, _ backupCuts: BackupCuts) {
+        (self.replicator, self.keyspace, self.backupCuts) = (replicator, keyspace, backupCuts)
+    }
 
     /// - Returns: nil if the store failed.
     func page(after key: [UInt8]?, known: Version?, takesLarge: Bool, in slot: Slot, at cut: Cut?) -> SlotAnswer? {

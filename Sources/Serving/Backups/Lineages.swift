@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -8,7 +9,16 @@ import TorcReplication
 /// Invariants:
 /// - While the ring has a follower, an epoch begins with a mark. So a follower knows the branch of every entry that it has read.
 /// - Once an operator has chosen a copy, the next mark includes no earlier branch.
-final class Lineages: ServingPart {
+final class Lineages: ReplicatorAccess {
+    let replicator: Replicator
+    private let keyspace: Keyspace
+    private let clearance: Clearance
+    private let writeSets: WriteSets
+
+    init(_ replicator: Replicator, _ keyspace: Keyspace, _ clearance: Clearance, _ writeSets: WriteSets) {
+        (self.replicator, self.keyspace, self.clearance, self.writeSets) = (replicator, keyspace, clearance, writeSets)
+    }
+
     /// Stores the mark in the shard's first slot, as the successor of the one there.
     func put(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
         var (mark, slot): (CutMark, Slot) = (mark, replica.firstSlot)
@@ -25,15 +35,15 @@ final class Lineages: ServingPart {
 
     /// Writes the shard's mark again if its lineage is out of date. That passes no cut, so it waits for no transaction.
     func renew(in replica: Replica, isFollowed: Bool) {
-        guard isFollowed || replica.chosenAt != nil, failure == nil, admission.isClear(replica, .forUnlocking),
-            let mark = backupCuts.mark(of: replica), let version = replica.nextVersion,
+        guard isFollowed || replica.chosenAt != nil, failure == nil, clearance.isClear(replica, .forUnlocking),
+            let mark = self.mark(of: replica), let version = replica.nextVersion,
             isFollowed && mark.lineage.epoch != version.epoch && !has(.continueBranches)
                 || mustRestart(mark.lineage, of: replica),
             replicator.hasRoom(replica)
         else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
         put(CutMark(number: mark.number, forbidsSnapshot: true), in: draft, replica)
-        propose(draft, in: replica)
+        writeSets.propose(draft, in: replica)
     }
 
     private func mustRestart(_ lineage: Lineage, of replica: Replica) -> Bool {
@@ -45,5 +55,10 @@ final class Lineages: ServingPart {
         var writer: ByteWriter = ByteWriter()
         for number in [now.microseconds, wallTime.milliseconds, UInt64(replica.shard.index)] { writer.write(number) }
         return XXH3.hash(writer.bytes)
+    }
+
+    /// The shard's mark after all writes in the log.
+    func mark(of replica: Replica) -> CutMark? {
+        keyspace.verifiedEntry(CutMark.name(in: replica.firstSlot), in: replica.firstSlot).flatMap { CutMark($0.value) }
     }
 }

@@ -5,25 +5,22 @@ import TorcWire
 
 /// Serves the requests that a coordinator has gathered in one turn. Each runs straight from that buffer if it can, and is copied and
 /// admitted otherwise. Consecutive writes share a log entry.
-package final class RequestRuns: ServingPart {
-    private let reader: InPlaceReads
-    private let writePath: WritePath
-    private let shared: SharedWrites
+package final class RequestRuns: ReplicatorAccess {
+    package let replicator: Replicator
     private let responder: Responder
-    private let parking: Parking
+    private let executor: Executor
+    private let inPlaceReads: InPlaceReads
     private let earlyAnswers: EarlyAnswers
+    private let writePath: WritePath
+    private let sharedWrites: SharedWrites
+    private let parking: Parking
 
     init(
-        _ replicator: Replicator, _ reader: InPlaceReads, _ writePath: WritePath, _ shared: SharedWrites, _ responder: Responder,
-        _ parking: Parking, _ earlyAnswers: EarlyAnswers
+        _ replicator: Replicator, _ responder: Responder, _ executor: Executor, _ inPlaceReads: InPlaceReads,
+        _ earlyAnswers: EarlyAnswers, _ writePath: WritePath, _ sharedWrites: SharedWrites, _ parking: Parking
     ) {
-        self.shared = shared
-        self.reader = reader
-        self.writePath = writePath
-        self.responder = responder
-        self.parking = parking
-        self.earlyAnswers = earlyAnswers
-        super.init(replicator)
+        (self.replicator, self.responder, self.executor, self.inPlaceReads) = (replicator, responder, executor, inPlaceReads)
+        (self.earlyAnswers, self.writePath, self.sharedWrites, self.parking) = (earlyAnswers, writePath, sharedWrites, parking)
     }
 
     func onRequests(_ run: RequestRun, from node: NodeID) {
@@ -34,7 +31,7 @@ package final class RequestRuns: ServingPart {
         serve(run, from: origin) { request, number, replica in
             read(request, number: number, of: replica, from: peer, origin, buffer, &reads)
         }
-        if let reads { reader.awaitConfirmation(of: reads) }
+        if let reads { inPlaceReads.awaitConfirmation(of: reads) }
     }
 
     /// Serves the writes of this node's own clients, whose keys have been prefetched.
@@ -43,27 +40,27 @@ package final class RequestRuns: ServingPart {
     /// - Parameter read: serves a read, or returns false.
     @inline(__always)
     private func serve(_ run: RequestRun, from origin: Origin, read: (RequestView, _ number: UInt64, Replica) -> Bool) {
-        let mayShare: Bool = run.count > 1 && shared.isEnabled
+        let mayShare: Bool = run.count > 1 && sharedWrites.isEnabled
         run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
             if requests.count > 1, origin != .coordinator { replicator.prefetch(requests) }
             for index in requests.indices {
                 let (request, address): (RequestView, RequestRun.Address) = (requests[index], addresses[index])
                 let id: RequestID = RequestID(origin: run.origin, number: address.number)
-                if mayShare, request.mayShareEntry, shared.isOpen || isFollowedByWrite(index, in: requests),
+                if mayShare, request.mayShareEntry, sharedWrites.isOpen || isFollowedByWrite(index, in: requests),
                     share(request, address, as: id, of: run, from: origin)
                 {
                     continue
                 }
-                if shared.isOpen { closeGroup(of: run, from: origin) }
+                if sharedWrites.isOpen { closeGroup(of: run, from: origin) }
                 let isServed: Bool? = ledReplica(for: request, address, as: id, from: origin).map { replica in
                     request.isWrite
                         ? writePath.enter(request, as: id, number: address.number, from: origin) != nil
                         : read(request, address.number, replica)
                 }
-                if isServed != true { admission.admit(ForwardedRequest(request, address, as: id), from: origin) }
+                if isServed != true { parking.admit(ForwardedRequest(request, address, as: id), from: origin) }
             }
         }
-        if shared.isOpen { closeGroup(of: run, from: origin) }
+        if sharedWrites.isOpen { closeGroup(of: run, from: origin) }
     }
 
     /// A write that nothing can join is cheaper without a group.
@@ -77,19 +74,19 @@ package final class RequestRuns: ServingPart {
     private func share(
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, of run: RequestRun, from origin: Origin
     ) -> Bool {
-        if shared.isOpen, !shared.hasRoom(for: id, in: replicator.replicasBySlot[request.slot.index]) {
+        if sharedWrites.isOpen, !sharedWrites.hasRoom(for: id, in: replicator.replicasBySlot[request.slot.index]) {
             closeGroup(of: run, from: origin)
         }
         guard let replica = ledReplica(for: request, address, as: id, from: origin) else { return false }
-        return shared.add(request, as: id, from: origin, in: replica)
+        return sharedWrites.add(request, as: id, from: origin, in: replica)
     }
 
     private func closeGroup(of run: RequestRun, from origin: Origin) {
-        guard let undone = shared.close() else { return }
+        guard let undone = sharedWrites.close() else { return }
         run.forEach(upTo: Replicator.aheadMax) { requests, addresses in
             for (request, address) in zip(requests, addresses) where undone.contains(address.number) {
                 let id: RequestID = RequestID(origin: run.origin, number: address.number)
-                admission.admit(ForwardedRequest(request, address, as: id), from: origin)
+                parking.admit(ForwardedRequest(request, address, as: id), from: origin)
             }
         }
     }
@@ -117,15 +114,15 @@ package final class RequestRuns: ServingPart {
         }
         if isConfirmed(by: peer, replica) { return answer(request, number: number, of: replica, to: buffer) }
         guard !request.isCommand else { return false }
-        let group = reads ?? reader.makeReadGroup(for: origin)
-        let isRead = reader.read(request, in: group, token: 0, number: number) { _, reception in
+        let group = reads ?? inPlaceReads.makeReadGroup(for: origin)
+        let isRead = inPlaceReads.read(request, in: group, token: 0, number: number) { _, reception in
             if case .unconfirmed(let answer) = reception { group.answers.append(answer, to: number) }
             return true
         }
         guard isRead != nil else { return false }
         reads = group
         if group.size > Responder.answerBytesMax {
-            reader.awaitConfirmation(of: group)
+            inPlaceReads.awaitConfirmation(of: group)
             reads = nil
         }
         return true
@@ -150,7 +147,7 @@ package final class RequestRuns: ServingPart {
             if case .command(let command) = request.kind {
                 executor.show(command, in: request.slot, of: replica) { responder.answer(.reply($0), number: number, to: buffer) }
             } else {
-                reader.show(request, of: replica) { responder.answer(.value($0), number: number, to: buffer) }
+                inPlaceReads.show(request, of: replica) { responder.answer(.value($0), number: number, to: buffer) }
             }
         responder.sendIfMany(responsesTo: buffer)
         return isShown

@@ -6,7 +6,7 @@ import TorcWire
 /// Carries results back to the coordinator that asked. Short answers for one node leave together at the end of the turn.
 ///
 /// This node's own coordinator gets its responses in `deliverLocal`, not while it is submitting a request.
-package final class Responder: ServingPart {
+package final class Responder: ReplicatorAccess {
     /// The short answers that the current turn has for one connection.
     final class Buffer {
         fileprivate let origin: Origin
@@ -28,6 +28,10 @@ package final class Responder: ServingPart {
     private var buffers: [Buffer?] = []
     /// The buffers that have responses.
     private var answering: [Buffer] = []
+
+    package let replicator: Replicator
+
+    init(_ replicator: Replicator) { self.replicator = replicator }
 
     var hasWork: Bool { !localResponses.isEmpty || !localRun.isEmpty || !endedGroups.isEmpty || !answering.isEmpty }
 

@@ -5,7 +5,7 @@ import TorcWire
 
 /// This node's part of the change feed (docs/design/feed.md). While the ring has a follower, the node keeps the entries that it
 /// applies, and hands them to whoever asks. It need not lead for that, since a committed entry never changes.
-package final class FeedSource: ServingPart {
+package final class FeedSource: ReplicatorAccess {
     private static let replyBytesMax: Int = 2 << 20
     /// A follower waits three times as long before it gives up a position, so a leader that has just been replaced causes no gap.
     private static let commitPatience: Duration = .seconds(2)
@@ -23,12 +23,26 @@ package final class FeedSource: ServingPart {
     private var resumedUntil: Instant = .zero
     private var announceAt: Instant = .zero
     private var announceBookmarksAt: Instant = .zero
-    private lazy var clock: FeedClock = attached(FeedClock(replicator))
 
-    private var lease: Duration { service.settings.feedLease }
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let mirrorHold: MirrorHold
+    private let lineages: Lineages
+    private let backupCuts: BackupCuts
+    private let feedClock: FeedClock
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ mirrorHold: MirrorHold, _ lineages: Lineages,
+        _ backupCuts: BackupCuts, _ feedClock: FeedClock
+    ) {
+        (self.replicator, self.config, self.mirrorHold, self.lineages) = (replicator, config, mirrorHold, lineages)
+        (self.backupCuts, self.feedClock) = (backupCuts, feedClock)
+    }
+
+    private var lease: Duration { config.settings.feedLease }
     var isFollowed: Bool { backlog != nil }
     /// True in a standby while a shard that this node leads has only a part of a batch, and no more is coming.
-    package var isHeldUp: Bool { service.mirror.hold.refusesReads }
+    package var isHeldUp: Bool { mirrorHold.refusesReads }
     package var backlogBytes: Int { backlog?.bytes ?? 0 }
 
     // MARK: Followers
@@ -103,7 +117,7 @@ package final class FeedSource: ServingPart {
 
     private func keepEntries() {
         guard backlog == nil else { return }
-        let settings: ServingSettings = service.settings
+        let settings: ServingSettings = config.settings
         backlog = FeedBacklog(
             bytesMax: settings.feedBytesMax, burstBytesMax: settings.feedBurstBytesMax, burstSpan: settings.feedBurstSpan,
             followers: FeedFollowers(forgettingAfter: settings.feedBurstSpan, trustsAny: has(.dropAtAnyBookmark)))
@@ -127,7 +141,7 @@ package final class FeedSource: ServingPart {
     func onMessage(_ message: FeedMessage) {
         switch message {
         case .followed(let milliseconds): extendLease(by: min(.milliseconds(milliseconds), lease))
-        case .holdCuts: clock.hold()
+        case .holdCuts: feedClock.hold()
         case .bookmark(let bookmark): backlog?.followers.note(bookmark, isAnnounced: true, now: now)
         }
     }
@@ -143,12 +157,12 @@ package final class FeedSource: ServingPart {
                 || backlog.followers.haveStored(FeedPosition(in: replica(shard).feedLog, at: version), now: now)
         }
         announceBookmarks(of: backlog)
-        clock.onTick()
+        feedClock.onTick()
     }
 
     func onResume(of replica: Replica) {
-        if isFollowed { clock.mark(replica) }
-        backupCuts.lineages.renew(in: replica, isFollowed: isFollowed && service.parameters.standby != .yes)
+        if isFollowed { feedClock.mark(replica) }
+        lineages.renew(in: replica, isFollowed: isFollowed && config.parameters.standby != .yes)
     }
 
     func willApply(_ entry: LogEntry, after previous: Version, in replica: Replica) {

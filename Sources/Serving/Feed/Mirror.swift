@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -9,18 +10,37 @@ import TorcWire
 ///
 /// Invariant: a write of the follower never takes effect after one with a higher serial. It is valid only in the epoch that it names, so
 /// the leader's memory is enough for that.
-final class Mirror: ServingPart {
+final class Mirror: ReplicatorAccess {
     private static let reason: String = "this ring has just become a standby, and takes no writes"
     /// The value of the source's garbage markers: a reservation that ran out at time 0. The `GarbageCollector` ends none in a standby.
     private static let dormantMarker: [UInt8] = [UInt8](repeating: 0, count: 8)
 
-    private(set) lazy var hold: MirrorHold = attached(MirrorHold(replicator))
     private var serials: [ShardID: UInt64] = [:]
+
+    let replicator: Replicator
+    private let config: ServingConfiguration
+    private let cold: ColdReads
+    private let keyspace: Keyspace
+    private let mirrorHold: MirrorHold
+    private let waitingRequests: WaitingRequests
+    private let slotLocks: SlotLocks
+    private let reservations: Reservations
+    private let writeSets: WriteSets
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ mirrorHold: MirrorHold, _ waitingRequests: WaitingRequests, _ slotLocks: SlotLocks, _ reservations: Reservations,
+        _ writeSets: WriteSets
+    ) {
+        (self.replicator, self.config, self.cold, self.keyspace) = (replicator, config, cold, keyspace)
+        (self.mirrorHold, self.waitingRequests, self.slotLocks) = (mirrorHold, waitingRequests, slotLocks)
+        (self.reservations, self.writeSets) = (reservations, writeSets)
+    }
 
     /// Why a write cannot be appended. Clients seldom get this far, since their own node refuses them.
     func refusal(of request: ForwardedRequest, _ replica: Replica) -> Outcome? {
         if case .mirror(let write) = request.operation { return accepts(write, replica) ? nil : .refused(.interrupted) }
-        guard service.parameters.isStandby else { return nil }
+        guard config.parameters.isStandby else { return nil }
         func mayChange(_ name: [UInt8]) -> Bool {
             OwnEntry.isName(name) || Space(of: name, in: request.slot) == .scripts && Space.isScript(name)
         }
@@ -35,7 +55,7 @@ final class Mirror: ServingPart {
     }
 
     private func accepts(_ write: MirrorWrite, _ replica: Replica) -> Bool {
-        service.parameters.standby == .yes && (write.epoch == replica.epoch || has(.mirrorInAnyEpoch))
+        config.parameters.standby == .yes && (write.epoch == replica.epoch || has(.mirrorInAnyEpoch))
             && (write.serial >= serials[replica.shard] ?? 0 || has(.mirrorOldSerials))
             && write.changes.allSatisfy { replica.holds($0.slot) }
             && write.flushed.allSatisfy { $0.slot.map(replica.holds) != false }
@@ -57,7 +77,7 @@ final class Mirror: ServingPart {
             }
             draft.make(LogEntry.KeyedChange(key: name, change: effect, slot: change.slot))
         }
-        hold.update(for: write, in: draft, replica)
+        updateHold(for: write, in: draft, replica)
         // The source deletes its own garbage, and the feed brings those deletions.
         if write.kind != .copy, draft.makesPages || writeSets.mustSeeHeads(replica) { _ = draft.updateTimers() }
         writeSets.finish(of: replica, findsGarbage: write.kind == .copy)
@@ -88,5 +108,30 @@ final class Mirror: ServingPart {
             else { return nil }
             return .set(write.mask.translate(content), expiry: change.expiry)
         }
+    }
+
+    /// Adds the beginning or the end of the hold to the draft of that write.
+    private func updateHold(for write: MirrorWrite, in draft: Draft, _ replica: Replica) {
+        let isLeading: Bool = write.part == .leading
+        mirrorHold.writtenAt[replica.shard] = isLeading && write.kind != .copy ? now : nil
+        guard mirrorHold.hasRecord(in: replica.firstSlot, replica) != isLeading else { return }
+        draft.make(Self.change(holding: isLeading, in: replica.firstSlot))
+        if !isLeading, let first = waitingRequests.waiting(in: replica).first {
+            slotLocks.noteUnlocked(first.request.slot, replica)
+        }
+    }
+
+    /// Each part of a split gets the record if the shard has it. Held shards do not merge.
+    func passHold(from replica: Replica, to firstSlots: [Slot]) {
+        let isHeld: Bool = mirrorHold.hasRecord(in: replica.firstSlot, replica)
+        let differing: [Slot] = firstSlots.filter { mirrorHold.hasRecord(in: $0, replica) != isHeld }
+        guard !differing.isEmpty, let version = replica.nextVersion else { return }
+        let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
+        for slot in differing { draft.make(Self.change(holding: isHeld, in: slot)) }
+        writeSets.propose(draft, in: replica)
+    }
+
+    private static func change(holding isHeld: Bool, in slot: Slot) -> LogEntry.KeyedChange {
+        LogEntry.KeyedChange(key: MirrorHold.name(in: slot), change: isHeld ? .set(value: [], expiry: nil) : .delete, slot: slot)
     }
 }

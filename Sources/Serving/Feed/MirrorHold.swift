@@ -8,30 +8,35 @@ import TorcWire
 ///
 /// Invariant: a shard has a record in `Space.hold` from its first write of a batch until all shards have all of that batch. The record
 /// is in the log, so every copy and every later leader knows of it.
-final class MirrorHold: ServingPart {
+final class MirrorHold: ReplicatorAccess {
     static let reason: String =
         "this standby has only a part of a copy or of a change; if torc STANDBY has stopped, start it again, or run torc PROMOTE"
     /// Readers wait beyond their timeout only while the follower's writes keep coming.
     private static let patience: Duration = .seconds(3)
 
-    private var writtenAt: [ShardID: Instant] = [:]
+    var writtenAt: [ShardID: Instant] = [:]
 
-    private static func name(in slot: Slot) -> [UInt8] { Space.hold.name(of: [], in: slot) }
+    let replicator: Replicator
+    private let config: ServingConfiguration
+
+    init(_ replicator: Replicator, _ config: ServingConfiguration) { (self.replicator, self.config) = (replicator, config) }
+
+    static func name(in slot: Slot) -> [UInt8] { Space.hold.name(of: [], in: slot) }
 
     /// Whether this copy's table has a part of a batch. A promotion voids the record.
     @inline(never)
     func isInTable(of replica: Replica) -> Bool {
-        service.parameters.standby == .yes && !has(.showHeldCopies)
+        config.parameters.standby == .yes && !has(.showHeldCopies)
             && replicator.tableEntry(Self.name(in: replica.firstSlot), in: replica.firstSlot) != nil
     }
 
     /// The same after all writes in the log.
     @inline(never)
     func holds(_ replica: Replica) -> Bool {
-        service.parameters.standby == .yes && !has(.readPastHolds) && hasRecord(in: replica.firstSlot, replica)
+        config.parameters.standby == .yes && !has(.readPastHolds) && hasRecord(in: replica.firstSlot, replica)
     }
 
-    private func hasRecord(in slot: Slot, _ replica: Replica) -> Bool {
+    func hasRecord(in slot: Slot, _ replica: Replica) -> Bool {
         let name: [UInt8] = Self.name(in: slot)
         guard let pending = replica.lastPending(of: name, in: slot) else { return replicator.tableEntry(name, in: slot) != nil }
         return pending.entry(of: name, in: slot) != nil
@@ -60,30 +65,7 @@ final class MirrorHold: ServingPart {
 
     /// True if a shard that this node leads refuses its readers.
     var refusesReads: Bool {
-        service.parameters.standby == .yes
+        config.parameters.standby == .yes
             && replicator.configuredReplicas.contains { $0.leadership?.phase == .open && holds($0) && !isAtWork(in: $0) }
-    }
-
-    /// Adds the beginning or the end of the hold to the draft of that write.
-    func update(for write: MirrorWrite, in draft: Draft, _ replica: Replica) {
-        let isLeading: Bool = write.part == .leading
-        writtenAt[replica.shard] = isLeading && write.kind != .copy ? now : nil
-        guard hasRecord(in: replica.firstSlot, replica) != isLeading else { return }
-        draft.make(Self.change(holding: isLeading, in: replica.firstSlot))
-        if !isLeading, let first = admission.waiting(in: replica).first { slotLocks.noteUnlocked(first.request.slot, replica) }
-    }
-
-    /// Each part of a split gets the record if the shard has it. Held shards do not merge.
-    func pass(from replica: Replica, to firstSlots: [Slot]) {
-        let isHeld: Bool = hasRecord(in: replica.firstSlot, replica)
-        let differing: [Slot] = firstSlots.filter { hasRecord(in: $0, replica) != isHeld }
-        guard !differing.isEmpty, let version = replica.nextVersion else { return }
-        let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
-        for slot in differing { draft.make(Self.change(holding: isHeld, in: slot)) }
-        propose(draft, in: replica)
-    }
-
-    private static func change(holding isHeld: Bool, in slot: Slot) -> LogEntry.KeyedChange {
-        LogEntry.KeyedChange(key: name(in: slot), change: isHeld ? .set(value: [], expiry: nil) : .delete, slot: slot)
     }
 }

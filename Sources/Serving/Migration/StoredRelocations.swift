@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -10,7 +11,16 @@ import TorcReplication
 ///
 /// Invariants: the lock records the progress, so the next leader can resume. Each key goes from its old value to its new one in a
 /// single write, so a read at `one` finds one or the other.
-final class StoredRelocations: ServingPart {
+final class StoredRelocations: ReplicatorAccess {
+    let replicator: Replicator
+    private let lockTable: LockTable
+    private let keyspace: Keyspace
+    private let writeSets: WriteSets
+
+    init(_ replicator: Replicator, _ lockTable: LockTable, _ keyspace: Keyspace, _ writeSets: WriteSets) {
+        (self.replicator, self.lockTable, self.keyspace, self.writeSets) = (replicator, lockTable, keyspace, writeSets)
+    }
+
     /// - Precondition: the lock is committed or aborted, and no write under it is pending.
     func resolve(_ lock: SlotLock, _ replica: Replica, _ budget: inout WalkBudget) {
         guard let relocation = lock.relocation, let version = replica.nextVersion else { return }
@@ -36,7 +46,7 @@ final class StoredRelocations: ServingPart {
             draft.remove(draft.entry(SlotLock.name(in: slot)))
         }
         lockTable.noteLock(version, at: slot, replica)
-        propose(draft, in: replica)
+        writeSets.propose(draft, in: replica)
     }
 
     /// Removes a key that has moved away, unless a staged key is about to replace it.

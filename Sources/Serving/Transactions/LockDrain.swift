@@ -6,11 +6,15 @@ import TorcReplication
 /// otherwise never be without a lock.
 ///
 /// Invariant: a shard drains for at most a tenth of the time, however long its locks last.
-final class LockDrain: ServingPart {
+final class LockDrain: ReplicatorAccess {
     private static let durationMax: Duration = .milliseconds(200)
     private static let interval: Duration = .seconds(2)
 
     private var startedAt: [ShardID: Instant] = [:]
+
+    let replicator: Replicator
+
+    init(_ replicator: Replicator) { self.replicator = replicator }
 
     func request(for replica: Replica) {
         if startedAt[replica.shard] == nil { startedAt[replica.shard] = now }

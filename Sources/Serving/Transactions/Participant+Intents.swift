@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcEngine
 import TorcModel
 import TorcReplication
@@ -86,7 +87,7 @@ extension Participant {
     ) -> Bool {
         if effects.isStaged {
             guard let lock = slotLocks.openLock(id, replica) else { return false }
-            slotLocks.end(lock, as: .committed, replica, draft)
+            lockSteps.end(lock, as: .committed, replica, draft)
         } else {
             for change in effects.changes { draft.make(change) }
             draft.events? += events(of: effects, in: id.slot)

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -8,11 +9,41 @@ import TorcWire
 ///
 /// Invariant: a fetch is answered without asking the members. Its result is valid only once a later step under the same ticket
 /// has been committed or confirmed.
-final class Participant: ServingPart {
+final class Participant: ReplicatorAccess {
     /// Strings from this size on are sent only on demand.
     private static let elidedBytesMin: Int = 16 << 10
 
-    private lazy var surveyor: Surveyor = attached(Surveyor(replicator))
+    let replicator: Replicator
+    let lockTable: LockTable
+    private let responder: Responder
+    let cold: ColdReads
+    private let keyspace: Keyspace
+    private let watchHistory: WatchHistory
+    private let heldReads: HeldReads
+    private let accesses: AccessTracker
+    private let memory: MemoryLimits
+    let slotLocks: SlotLocks
+    let reservations: Reservations
+    private let keyLocks: KeyLocks
+    let writeSets: WriteSets
+    let executor: Executor
+    let backupCuts: BackupCuts
+    let lockSteps: LockSteps
+    private let voter: Voter
+    private let surveyor: Surveyor
+
+    init(
+        _ replicator: Replicator, _ lockTable: LockTable, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ watchHistory: WatchHistory, _ heldReads: HeldReads, _ accesses: AccessTracker, _ memory: MemoryLimits,
+        _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets, _ executor: Executor,
+        _ backupCuts: BackupCuts, _ lockSteps: LockSteps, _ voter: Voter, _ surveyor: Surveyor
+    ) {
+        (self.replicator, self.lockTable, self.responder, self.cold) = (replicator, lockTable, responder, cold)
+        (self.keyspace, self.watchHistory, self.heldReads, self.accesses) = (keyspace, watchHistory, heldReads, accesses)
+        (self.memory, self.slotLocks, self.reservations, self.keyLocks) = (memory, slotLocks, reservations, keyLocks)
+        (self.writeSets, self.executor, self.backupCuts, self.lockSteps) = (writeSets, executor, backupCuts, lockSteps)
+        (self.voter, self.surveyor) = (voter, surveyor)
+    }
 
     func serve(
         _ step: CrossSlotStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool
@@ -28,10 +59,10 @@ final class Participant: ServingPart {
         case .validate(let ticket) where reservations.reservation(ticket, in: slot) != nil:
             reservations.release(ticket, in: slot, replica)
             guard has(.validateUnconfirmed) else {
-                return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
+                return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
             }
         case .validate: if !has(.skipReadValidation) { outcome = .refused(.interrupted) }
-        case .bundle(let step): return service.voter.serve(step, request, from: origin, replica, isAttempt: isAttempt)
+        case .bundle(let step): return voter.serve(step, request, from: origin, replica, isAttempt: isAttempt)
         case .prepare, .decide, .markCut: outcome = .refused(.interrupted)
         }
         responder.respond(.outcome(outcome), to: request.number, at: origin)
@@ -66,7 +97,7 @@ final class Participant: ServingPart {
                 span.indices.contains($0.index) && !(fetch.isShared && isOnlyRead($0, replica))
             }
             ?? keyLocks.holders(against: fetch, in: slot, replica).first?.slot
-        return locked.map { .busy(admission.lockReason(in: $0, replica) ?? "slot \($0) is locked") }
+        return locked.map { .busy(slotLocks.lockReason(in: $0, replica) ?? "slot \($0) is locked") }
     }
 
     private func isOnlyRead(_ slot: Slot, _ replica: Replica) -> Bool {
@@ -110,7 +141,7 @@ final class Participant: ServingPart {
             item = FetchAnswer.Item(name: name, entry: empty, isElided: isLive)
         }
         if fetch.wantsUses, isLive, let entry {
-            item.use = name.withUnsafeBytes { service.accesses.use(of: $0, in: slot, writtenAt: entry.timestamp) }
+            item.use = name.withUnsafeBytes { accesses.use(of: $0, in: slot, writtenAt: entry.timestamp) }
         }
         if !fetch.isInspection { _ = memory.noteRead(name, in: slot, found: isLive ? entry : nil) }
         return item

@@ -7,7 +7,7 @@ import TorcReplication
 /// Conflicts are settled by wound-wait (Rosenkrantz, Stearns, Lewis, 1978): an older transaction takes a younger one's
 /// reservation, and a younger one waits. All wait for a prepared one, whose transaction needs no further lock. So there is no
 /// deadlock, and the oldest transaction always makes progress.
-package final class Reservations: ServingPart {
+package final class Reservations: ReplicatorAccess {
     /// Slots that may have a reservation.
     private var slots: SlotSet = SlotSet()
     private(set) var ticketCount: UInt64 = 0
@@ -19,6 +19,15 @@ package final class Reservations: ServingPart {
 
     /// After this long without expiry and garbage collection, a slot grants no reservation for up to a fifth of it.
     private static let starvationMax: Duration = .seconds(1)
+
+    package let replicator: Replicator
+    private let lockTable: LockTable
+    private let upkeep: UpkeepAgenda
+    private let slotLocks: SlotLocks
+
+    init(_ replicator: Replicator, _ lockTable: LockTable, _ upkeep: UpkeepAgenda, _ slotLocks: SlotLocks) {
+        (self.replicator, self.lockTable, self.upkeep, self.slotLocks) = (replicator, lockTable, upkeep, slotLocks)
+    }
 
     /// The reservation with that ticket, unless it is lost or prepared.
     func reservation(_ ticket: Version, in slot: Slot) -> Reservation? {
@@ -123,7 +132,7 @@ package final class Reservations: ServingPart {
     func onTick() {
         guard !slots.isEmpty || !starvedSince.isEmpty else { return renewed = [:] }
         starvedSince = starvedSince.filter { slot, since in
-            now.since(since) < Self.starvationMax * 6 / 5 && longCommands.hasOverdueUpkeep(in: slot)
+            now.since(since) < Self.starvationMax * 6 / 5 && upkeep.hasOverdueUpkeep(in: slot)
         }
         var renewedCount: Int = 0
         for slot in slots {
@@ -140,7 +149,7 @@ package final class Reservations: ServingPart {
                     end(held, replica(slot))
                 }
             }
-            if starvedSince[slot] == nil, longCommands.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
+            if starvedSince[slot] == nil, upkeep.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }
         replicator.onTransaction(over: renewedCount)
         renewed = [:]

@@ -1,13 +1,23 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
 /// Carries out the walk of a fetch, behind all writes in the log. It changes and locks nothing.
-final class Surveyor: ServingPart {
+final class Surveyor: ReplicatorAccess {
     private static let namesPerWalkMax: Int = 512
     /// A span has many slots with few keys each, so its answers are longer.
     private static let namesPerSpanMax: Int = 2_048
+
+    let replicator: Replicator
+    private let keyspace: Keyspace
+    private let keyQueries: KeyQueries
+    private let writeSets: WriteSets
+
+    init(_ replicator: Replicator, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ writeSets: WriteSets) {
+        (self.replicator, self.keyspace, self.keyQueries, self.writeSets) = (replicator, keyspace, keyQueries, writeSets)
+    }
 
     func walk(_ fetch: SlotFetch, in slot: Slot, of replica: Replica, to answer: inout FetchAnswer) {
         guard let walk = fetch.walk else { return }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -7,7 +8,7 @@ import TorcReplication
 ///
 /// Invariant: the marker is removed only after one leader has walked the whole database under it. The marker's key count plays no
 /// part in that, so a wrong count cannot bring a key back.
-final class FlushCollector: ServingPart {
+final class FlushCollector: ReplicatorAccess {
     /// The progress of the walk under one marker.
     private struct Walk {
         let flush: Version
@@ -39,6 +40,21 @@ final class FlushCollector: ServingPart {
     /// When `step` is due; nil if this node leads no slot with a marker.
     private(set) var nextStepAt: Instant?
 
+    let replicator: Replicator
+    private let config: ServingConfiguration
+    private let cold: ColdReads
+    private let keyspace: Keyspace
+    private let heldKeyRules: HeldKeyRules
+    private let clearance: Clearance
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ heldKeyRules: HeldKeyRules, _ clearance: Clearance
+    ) {
+        (self.replicator, self.config, self.cold, self.keyspace) = (replicator, config, cold, keyspace)
+        (self.heldKeyRules, self.clearance) = (heldKeyRules, clearance)
+    }
+
     func wake() { nextStepAt = nextStepAt ?? now + Self.pause }
 
     func step() {
@@ -52,7 +68,7 @@ final class FlushCollector: ServingPart {
             guard let marker = keyspace.verifiedFlush(of: subject.database, in: subject.home) else { continue }
             isAnyLeft = true
             // The walk sees the table only, and some of the hidden keys may be pending until the flush is committed.
-            guard admission.admitsUpkeep(of: subject.database, in: subject.home),
+            guard clearance.admitsUpkeep(of: subject.database, in: subject.home),
                 marker.version <= replica(subject.home).log.commit
             else { continue }
             collect(subject, under: marker, work: Self.workMax / led.count)
@@ -100,7 +116,7 @@ final class FlushCollector: ServingPart {
             } else {
                 isLast = true
             }
-        } while marker.isOfZero && !isLast && left > 0 && changes.count < service.settings.flushedKeysPerWriteMax
+        } while marker.isOfZero && !isLast && left > 0 && changes.count < config.settings.flushedKeysPerWriteMax
             && !integrity.hasCorruptEntry(replica)
         if has(.dropFlushMarkersEarly) { isLast = true }
         if isLast || !changes.isEmpty || integrity.hasCorruptEntry(replica) {
@@ -134,7 +150,7 @@ final class FlushCollector: ServingPart {
             changes += removal(of: Array(view.key), head, in: slot)
             left -= isInMemory ? Self.workPerRemoval : Self.workPerColdRemoval
             left -= (view.key.count + view.value.count) / Self.bytesPerWork
-            return left > 0 && changes.count < service.settings.flushedKeysPerWriteMax
+            return left > 0 && changes.count < config.settings.flushedKeysPerWriteMax
         }
         // The keys of database 0 sort both before and after the namespaces.
         return seen == wanted ? next : wanted == nil ? seen?.end(in: slot) : nil

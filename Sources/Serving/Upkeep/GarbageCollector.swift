@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -6,7 +7,7 @@ import TorcReplication
 ///
 /// Invariants: a write always reads the head that it replaces, and stores a garbage marker for the collection id that it drops
 /// (`Draft.noteGarbage`). The marker is removed only with the last page, so the next leader can resume.
-final class GarbageCollector: ServingPart {
+final class GarbageCollector: ReplicatorAccess {
     private struct Item {
         let slot: Slot
         /// The table shows the remaining work once this version is committed.
@@ -28,6 +29,21 @@ final class GarbageCollector: ServingPart {
     private var queued: SlotSet = SlotSet()
     /// When `step` is due; nil if there is no garbage.
     private(set) var nextStepAt: Instant?
+
+    let replicator: Replicator
+    private let config: ServingConfiguration
+    private let snapshots: Snapshots
+    private let cold: ColdReads
+    private let keyspace: Keyspace
+    private let clearance: Clearance
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ snapshots: Snapshots, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ clearance: Clearance
+    ) {
+        (self.replicator, self.config, self.snapshots, self.cold, self.keyspace) = (replicator, config, snapshots, cold, keyspace)
+        self.clearance = clearance
+    }
 
     /// False once the slot has only garbage that must stay for now.
     func hasWork(in slot: Slot) -> Bool { queued.contains(slot) }
@@ -57,7 +73,7 @@ final class GarbageCollector: ServingPart {
             queued.remove(item.slot)
             guard case let replica = replica(item.slot), replica.leadership != nil else { continue }
             let isReady =
-                admission.admitsUpkeep(in: item.slot) && (item.readyAt <= replica.log.commit || replica.log.pendingCount == 0)
+                clearance.admitsUpkeep(in: item.slot) && (item.readyAt <= replica.log.commit || replica.log.pendingCount == 0)
             if !isReady || collect(&item, &left) { enqueue(item) }
         }
         let wasIdle: Bool = left == Self.removalsMax
@@ -75,7 +91,7 @@ final class GarbageCollector: ServingPart {
                 mayBeMore = false
                 break
             }
-            if keyspace.lastPending(of: name, in: slot) == nil, !executor.isInSnapshot(id, in: slot),
+            if keyspace.lastPending(of: name, in: slot) == nil, !snapshots.need(id, in: slot),
                 let entry = keyspace.verifiedEntry(name, in: slot),
                 !collect(id, named: name, entry, in: slot, &left, into: &changes)
             {
@@ -105,7 +121,7 @@ final class GarbageCollector: ServingPart {
         if let time = try? Timestamp(from: &reader) {
             // A restore is writing these pages. An empty value tells it that it has missed its deadline.
             // In a standby they are the source's pages, which may still get their head.
-            if time <= wallTime, service.parameters.standby != .yes || has(.collectMirroredGarbage) {
+            if time <= wallTime, config.parameters.standby != .yes || has(.collectMirroredGarbage) {
                 changes.append(.init(key: name, change: .set(value: [], expiry: nil)))
             }
             return true
@@ -115,7 +131,7 @@ final class GarbageCollector: ServingPart {
         // Every member looks up each removed page, which may need a disk read.
         let cost = prefix.withUnsafeBytes { cold.isCold($0, in: slot) } ? Self.removalsPerDiskRead : 1
         let next = keyspace.walkNames(
-            in: slot, after: prefix, countMax: min(max(left / cost, 1), service.settings.garbagePagesMax)
+            in: slot, after: prefix, countMax: min(max(left / cost, 1), config.settings.garbagePagesMax)
         ) { view in
             isBeyond = !view.key.starts(with: prefix)
             guard !isBeyond else { return false }

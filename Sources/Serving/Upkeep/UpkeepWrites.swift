@@ -1,16 +1,4 @@
-import TorcEngine
 import TorcModel
-import TorcReplication
-
-extension ServingPart {
-    /// Completes a write set that the leader has computed for itself, and appends it unless it has read a corrupt entry.
-    func propose(_ draft: Draft, in replica: Replica) {
-        writeSets.finish(of: replica)
-        let (change, slot): (LogEntry.Change, Slot) = (draft.change, draft.slot)
-        draft.end()
-        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: slot) }
-    }
-}
 
 extension [LogEntry.KeyedChange] {
     /// The changes that delete a key and its field timer, and hand its pages to the `GarbageCollector`.

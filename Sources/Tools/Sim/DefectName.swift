@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcReplication

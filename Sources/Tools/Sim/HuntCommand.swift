@@ -1,6 +1,7 @@
 import Glibc
 import Synchronization
 import TorcBase
+import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcReplication

@@ -1,5 +1,6 @@
 import Glibc
 import TorcBase
+import TorcDefects
 import TorcFlags
 import TorcModel
 import TorcSimulator

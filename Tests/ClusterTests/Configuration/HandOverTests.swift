@@ -122,7 +122,7 @@ final class HandOverTests: XCTestCase {
         let write = ForwardedRequest(
             number: 1, request: RequestID(origin: 1, number: 1), slot: slot, epoch: epoch + 1, firstEpoch: epoch + 1,
             isResend: false, consistency: .quorum, key: key, operation: .write(Write(.set(.plain([1])), for: .forever)))
-        try accept(proposal, by: others[0], at: primary) { $0.service.admission.admit(write, from: .coordinator) }
+        try accept(proposal, by: others[0], at: primary) { $0.service.parking.admit(write, from: .coordinator) }
         XCTAssertEqual(try replica(primary).epoch, epoch + 1)
         let leadership = try XCTUnwrap(replica(primary).leadership)
         XCTAssertEqual(leadership.phase, .open)

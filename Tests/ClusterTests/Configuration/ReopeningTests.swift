@@ -13,8 +13,8 @@ final class ReopeningTests: XCTestCase {
         let replicator = try XCTUnwrap(nodes.hosts[0].node?.replicator)
         let few = replicator.settings.proposalsMax + replicator.settings.startsPerTurnMax
         XCTAssertTrue(
-            nodes.run(until: { replicator.paxos.waiting.count > 5 * few && replicator.agenda.watched.count <= few }),
-            "\(replicator.paxos.waiting.count) wait, \(replicator.agenda.watched.count) are looked at in a tick")
+            nodes.run(until: { replicator.budget.waiting.count > 5 * few && replicator.agenda.watched.count <= few }),
+            "\(replicator.budget.waiting.count) wait, \(replicator.agenda.watched.count) are looked at in a tick")
         XCTAssertTrue(nodes.run(until: { replicator.census.counts.open == slots.count }, within: .seconds(60)))
     }
 }

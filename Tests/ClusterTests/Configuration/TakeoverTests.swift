@@ -21,16 +21,16 @@ final class TakeoverTests: XCTestCase {
         let suspect = primary.settings.member
         nodes.kill(primary)
         nodes.turn(backup) { $0.onLinkRefused(by: primary.id) }
-        XCTAssertNil(backup.node?.replicator.failover.suspicions[suspect]?.agreed[other.id])
+        XCTAssertNil(backup.node?.replicator.suspicions.byLeader[suspect]?.agreed[other.id])
         nodes.turn(backup) { $0.onMessage(.poll(suspect: suspect), from: other.id) }
-        XCTAssertNotNil(backup.node?.replicator.failover.suspicions[suspect]?.agreed[other.id])
+        XCTAssertNotNil(backup.node?.replicator.suspicions.byLeader[suspect]?.agreed[other.id])
     }
 
     func test_poll_whileThePrimaryIsHeard_countsForNothing() throws {
         let hosts = nodes.makeRing(3)
         let (primary, backup, other) = try primaryAndBackups(of: TestNodes.slots[0], hosts)
         nodes.turn(backup) { $0.onMessage(.poll(suspect: primary.settings.member), from: other.id) }
-        XCTAssertTrue(backup.node?.replicator.failover.suspicions.isEmpty == true)
+        XCTAssertTrue(backup.node?.replicator.suspicions.byLeader.isEmpty == true)
     }
 
     func test_requestForALostSlot_isMadeKnownToItsFirstBackup() throws {
@@ -44,8 +44,8 @@ final class TakeoverTests: XCTestCase {
             other.messages.contains { $0.message == .awaited([nodes.shard(of: slot)]) && $0.to == backup.id },
             "\(other.messages)")
         nodes.turn(backup) { $0.onMessage(.awaited([nodes.shard(of: slot)]), from: other.id) }
-        XCTAssertTrue(backup.node?.replicator.failover.awaited.contains(nodes.shard(of: slot)) == true)
-        XCTAssertTrue(nodes.run(until: { backup.node?.replicator.failover.awaited.isEmpty == true }, within: .seconds(3)))
+        XCTAssertTrue(backup.node?.replicator.suspicions.awaited.contains(nodes.shard(of: slot)) == true)
+        XCTAssertTrue(nodes.run(until: { backup.node?.replicator.suspicions.awaited.isEmpty == true }, within: .seconds(3)))
         XCTAssertEqual(backup.node?.replicator.configuration(of: slot)?.primary, backup.settings.member)
     }
 

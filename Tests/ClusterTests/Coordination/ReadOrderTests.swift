@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcModel
 import TorcWire
 import XCTest

@@ -127,7 +127,7 @@ final class CrossSlotTests: XCTestCase {
         ring.send(ring.commands("rpush {db1}list job", in: .zero), .crossSlot(fetch(age: 6)), in: slots[0])
         ring.nodes.run(for: .milliseconds(200))
         XCTAssertEqual(
-            ring.replica(at: ring.leader).flatMap { ring.leader.node?.service.admission.waiting(in: $0).count }, 1,
+            ring.replica(at: ring.leader).flatMap { ring.leader.node?.service.waitingRequests.waiting(in: $0).count }, 1,
             "its try waits for the reservation")
     }
 

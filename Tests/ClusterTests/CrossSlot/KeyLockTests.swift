@@ -97,7 +97,7 @@ final class KeyLockTests: XCTestCase {
         _ = lock("{db1}a")
         XCTAssertNil(soon(command("get {db1}a", isWrite: false)))
         XCTAssertEqual(DatabaseRing.text(of: soon(command("set {db1}b 1", from: 1))), "+OK")
-        XCTAssertEqual(ring.replica(at: ring.leader).map { ring.leader.node?.service.admission.isLedSteadily($0) }, true)
+        XCTAssertEqual(ring.replica(at: ring.leader).map { ring.leader.node?.service.clearance.isLedSteadily($0) }, true)
     }
 
     func test_scan_isNotStarvedByYoungerTransactions() {

@@ -49,7 +49,7 @@ final class ReaderTests: XCTestCase {
 
     /// Nil if the node would ask another one.
     private func readCopy(at service: ShardService) -> Outcome? {
-        service.admission.mayShow(Slot(key: key)) ? service.readPath.readEntry(key, in: Slot(key: key)) : nil
+        service.clearance.mayShow(Slot(key: key)) ? service.readPath.readEntry(key, in: Slot(key: key)) : nil
     }
 
     func test_reader_thatMayBeTooFarBehind_asksOthers() throws {

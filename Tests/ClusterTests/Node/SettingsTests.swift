@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcInterface
 import TorcTestSupport
 import TorcWire

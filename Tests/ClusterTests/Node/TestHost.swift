@@ -60,7 +60,7 @@ final class TestHost: NodeHost, Replies {
         node = RingNode(
             settings, store: store, host: self, replies: self, ring: remembered?.ring,
             incarnation: remembered?.incarnation ?? 0, seed: seed, origin: seed, now: now)
-        node?.service.executor.runner = CommandRunner()
+        node?.service.runState.runner = CommandRunner()
     }
 
     /// The process is no more; what was not synced is lost.

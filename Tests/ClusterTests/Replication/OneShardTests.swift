@@ -123,7 +123,7 @@ final class OneShardTests: XCTestCase {
         let member = ring.followers[0]
         let name = try XCTUnwrap(member.store.table(of: slots[1]).keys.first)
         member.store.remove(key: name, in: slots[1])
-        ring.nodes.turn(member) { $0.replicator.scrubber.prioritize($0.replicator.replica(slots[1])) }
+        ring.nodes.turn(member) { $0.replicator.integrity.requestScrub(of: $0.replicator.replica(slots[1])) }
         XCTAssertTrue(ring.nodes.run(until: { member.node?.replicator.reporter.syncCounters.entriesRepaired == 1 }))
         assertCopiesAreEqual()
     }

@@ -3,6 +3,7 @@ import TorcServing
 import XCTest
 
 @testable import TorcConnections
+@testable import TorcKeyspace
 @testable import TorcRedis
 @testable import TorcRedisServer
 @testable import TorcServer

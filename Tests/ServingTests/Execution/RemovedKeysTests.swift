@@ -1,6 +1,7 @@
 import TorcModel
 import XCTest
 
+@testable import TorcKeyspace
 @testable import TorcServing
 
 final class RemovedKeysTests: XCTestCase {

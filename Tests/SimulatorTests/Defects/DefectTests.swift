@@ -1,4 +1,5 @@
 import Synchronization
+import TorcDefects
 import TorcModel
 import TorcReplication
 import TorcSimulator

@@ -85,15 +85,15 @@ final class ColdReadTests: XCTestCase {
                 .set(value: [1], ttlMilliseconds: nil), key: cold, slot: slot, consistency: .quorum, token: 1 << 39)
         }
         ring.world.run(for: .milliseconds(20))
-        XCTAssertEqual([service.parking.parkedCount, service.admission.waiting(in: leadership.replica).count], [0, 1])
+        XCTAssertEqual([service.parking.parkedCount, service.waitingRequests.waiting(in: leadership.replica).count], [0, 1])
     }
 
     func test_attempt_thatMissesAndOverruns_makesNoOtherProcedureLong() throws {
         let service = try XCTUnwrap(leader.process?.service)
         service.cold.beginAttempt()
         XCTAssertNil(service.keyspace.tableEntry(cold, in: slot))
-        service.executor.noteOverrun(in: slot)
+        service.runState.noteOverrun(in: slot)
         XCTAssertFalse(service.cold.endAttempt())
-        XCTAssertNil(service.executor.overrun)
+        XCTAssertNil(service.runState.overrun)
     }
 }

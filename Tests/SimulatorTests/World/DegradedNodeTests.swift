@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCluster
+import TorcDefects
 import TorcModel
 import XCTest
 

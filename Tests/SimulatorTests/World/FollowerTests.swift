@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcFeed
 import TorcModel
 import XCTest

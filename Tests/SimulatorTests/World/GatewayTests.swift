@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcDefects
 import TorcModel
 import XCTest
 

@@ -65,7 +65,7 @@ final class CrossSlotDriver {
     // MARK: Running
 
     private func compute() {
-        guard let run, let runner = service.executor.runner else { return end(with: .refused(.otherSlot)) }
+        guard let run, let runner = service.runState.runner else { return end(with: .refused(.otherSlot)) }
         if let error = interruption { return end(with: .refused(error)) }
         if requests.contains(where: { coordinator.isAbandoned($0.token) }) { return abandonAttempt(after: .abandoned) }
         if run.isLarge || run.shouldWait && coordinator.crossSlot.hasThreadToWait { needsThread = true }
@@ -92,7 +92,7 @@ final class CrossSlotDriver {
     func pollThread() {
         if let error = interruption { return end(with: .refused(error)) }
         if thread == nil, coordinator.crossSlot.hasFreeThread, let run, case let gate = Gate(),
-            let runner = service.executor.runner?.makeRunner(behind: gate)
+            let runner = service.runState.runner?.makeRunner(behind: gate)
         {
             let waiting: Gate? = run.shouldWait && coordinator.crossSlot.hasThreadToWait ? gate : nil
             thread = SlicedRun(behind: gate) { [time = replicator.wallTime] in

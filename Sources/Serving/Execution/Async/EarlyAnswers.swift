@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -12,12 +13,27 @@ import TorcWire
 /// Invariants: a request is answered early only if it touches nothing but keys of async databases, and a majority has confirmed
 /// this leader within the last `asyncLagMax`. A write also requires that every write answered more than `asyncLagMax` ago is
 /// committed.
-package final class EarlyAnswers: ServingPart {
+package final class EarlyAnswers: ReplicatorAccess {
     package var asyncDatabases: AsyncDatabases = AsyncDatabases()
 
     /// Above these limits, clients wait for the commit again. They are half of those that stop expiry (`Admission.admitsUpkeep`).
     private static let pendingWritesMax: Int = 1_024
     private static let pendingBytesMax: Int = Limits.pendingBytesPerSlotMax / 8
+
+    package let replicator: Replicator
+    private let keyspace: Keyspace
+    private let keyEvents: KeyEvents
+    private let clearance: Clearance
+    private let executor: Executor
+    private let inPlaceReads: InPlaceReads
+
+    init(
+        _ replicator: Replicator, _ keyspace: Keyspace, _ keyEvents: KeyEvents, _ clearance: Clearance, _ executor: Executor,
+        _ inPlaceReads: InPlaceReads
+    ) {
+        (self.replicator, self.keyspace, self.keyEvents, self.clearance) = (replicator, keyspace, keyEvents, clearance)
+        (self.executor, self.inPlaceReads) = (executor, inPlaceReads)
+    }
 
     // MARK: Eligibility
 
@@ -28,7 +44,7 @@ package final class EarlyAnswers: ServingPart {
 
     @inline(never)
     private func isEarly(_ request: RequestView, in replica: Replica) -> Bool {
-        (asyncDatabases.cover(request) || isCoveredByMutant(request.slot)) && !admission.mayMeetLock(in: request.slot, replica)
+        (asyncDatabases.cover(request) || isCoveredByMutant(request.slot)) && !clearance.mayMeetLock(in: request.slot, replica)
             && allows(at: request.consistency, isWrite: request.isWrite, in: replica)
     }
 
@@ -43,7 +59,7 @@ package final class EarlyAnswers: ServingPart {
     }
 
     private func allows(at level: Consistency, isWrite: Bool, in replica: Replica) -> Bool {
-        guard level != .all, failure == nil, let leadership = replica.leadership, admission.isClear(replica, .forWriteInPlace)
+        guard level != .all, failure == nil, let leadership = replica.leadership, clearance.isClear(replica, .forWriteInPlace)
         else { return false }
         guard isWrite else {
             return confirmations.isInContact(leadership, of: replica, countsStopping: true) || has(.readEarlyOutOfContact)
@@ -107,7 +123,7 @@ package final class EarlyAnswers: ServingPart {
             guard !keyspace.mayBeFlushing(request.slot), replica.lastPending(of: request.key, in: request.slot) == nil else {
                 return false
             }
-            return service.inPlaceReads.showCommitted(request) { visit(.value($0)) }
+            return inPlaceReads.showCommitted(request) { visit(.value($0)) }
         case .set, .other: return false
         }
     }

@@ -4,26 +4,20 @@ import TorcModel
 import TorcReplication
 import TorcWire
 
-/// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting). The leader pops nothing for a waiter.
-/// It wakes the first waiters of a queue when their commands would succeed, and their coordinators resend them as ordinary
-/// requests. So no element is popped for a dead or paused node, and waiters need no replication.
+/// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting).
 ///
 /// Invariant: a key is due whenever the head of one of its queues may succeed and has not been woken. That is after a write to the key,
 /// and when a queue has a new head.
-package final class BlockedClients: ServingPart {
+package final class BlockedClients: ReplicatorAccess {
     /// How long a woken waiter may hold up the waiters behind it.
     private static let wakeTimeout = Duration.milliseconds(200)
 
-    private static let wokenAtOnceMax: Int = 128
-    private static let burstMin: Int = 8
-
-    private var waiters: [Waiter.ID: Waiter] = [:]
+    var waiters: [Waiter.ID: Waiter] = [:]
     private var names: [Slot: [[UInt8]: KeyQueues]] = [:]
     private var slots = SlotSet()
-    private var arrivals: UInt64 = 0
-    private var due: [KeyQueues] = []
+    var due: [KeyQueues] = []
     /// Due keys that could not be checked, because the shard was not free or the turn was too long.
-    private var deferred: [KeyQueues] = []
+    var deferred: [KeyQueues] = []
     /// Waiters from earlier leaders, which end unless their coordinators register them in time.
     private var inherited: Deque<(waiter: Waiter, at: Instant)> = Deque()
     /// Busy keys that have been without waiters since the last tick.
@@ -31,9 +25,17 @@ package final class BlockedClients: ServingPart {
     /// In order of waking. Some of these waiters have left since.
     private var woken = Deque<(waiter: Waiter, at: Instant)>()
 
-    private(set) lazy var promises: Promises = Promises(self)
+    lazy var promises: Promises = Promises(self)
     /// How many waiters have been woken and have not left.
     private var awakeCount: Int = 0
+
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let runState: RunState
+
+    init(_ replicator: Replicator, _ config: ServingConfiguration, _ runState: RunState) {
+        (self.replicator, self.config, self.runState) = (replicator, config, runState)
+    }
 
     package var waiterCount: Int { waiters.count }
     var wokenCount: Int { woken.count }
@@ -70,7 +72,7 @@ package final class BlockedClients: ServingPart {
     }
 
     func keys(of waiter: Waiter) -> [(key: [UInt8], database: Database)] {
-        executor.runner?.declaredKeys(of: waiter.procedure, in: service.layout) ?? []
+        runState.runner?.declaredKeys(of: waiter.procedure, in: config.layout) ?? []
     }
 
     func queues(named name: [UInt8], in slot: Slot) -> KeyQueues? { names[slot]?[name] }
@@ -81,17 +83,10 @@ package final class BlockedClients: ServingPart {
 
     // MARK: Queues
 
-    func onWaiter(_ message: WaiterMessage, from node: NodeID) {
-        switch message {
-        case .wait(let registration): add(registration, of: node)
-        case .leave(let number): remove(Waiter.ID(node: node, number: number))
-        case .wake(let number): responder.coordinator?.onWake(number, from: node)
-        case .inherit(let registration, let owner):
-            guard waiters[Waiter.ID(node: owner, number: registration.number)] == nil,
-                owner == me.node || replicator.session(with: owner) != nil
-            else { return }
-            inherited.append((add(registration, of: owner), now))
-        }
+    /// Adds a waiter of an earlier leader.
+    func inherit(_ waiter: Waiter) {
+        add(waiter)
+        inherited.append((waiter, now))
     }
 
     /// A woken waiter's command has run. Until now it has kept its promise, also while its request was held or redirected.
@@ -126,14 +121,7 @@ package final class BlockedClients: ServingPart {
         waiters.values.filter { $0.id.node == node }.sorted { $0.id.number < $1.id.number }
     }
 
-    @discardableResult
-    private func add(_ registration: WaiterMessage.Registration, of node: NodeID) -> Waiter {
-        arrivals += 1
-        writeSets.watchHeads(in: registration.slot)
-        let waiter: Waiter = Waiter(
-            registration, of: node,
-            arrival: waiters[Waiter.ID(node: node, number: registration.number)]?.rank.arrival ?? arrivals,
-            side: executor.runner?.side(poppedBy: registration.procedure))
+    func add(_ waiter: Waiter) {
         remove(waiter.id, isReplaced: true)
         waiters[waiter.id] = waiter
         for queue in waiter.queues {
@@ -147,10 +135,9 @@ package final class BlockedClients: ServingPart {
             queues.count(waiter, 1)
             if position == 0, !has(.wakeByWritesOnly) { markDue(queues) }
         }
-        return waiter
     }
 
-    private func remove(_ id: Waiter.ID, isReplaced: Bool = false) {
+    func remove(_ id: Waiter.ID, isReplaced: Bool = false) {
         guard let waiter = waiters.removeValue(forKey: id) else { return }
         if waiter.isWoken { awakeCount -= 1 }
         for queue in waiter.queues {
@@ -200,58 +187,7 @@ package final class BlockedClients: ServingPart {
     /// Checks the deferred keys again in this turn.
     func retryDeferred() { due += exchange(&deferred, with: []) }
 
-    func wakeWaiters() {
-        // One waiter may head thousands of queues.
-        var tried = Set<Waiter.ID>()
-        for queues in exchange(&due, with: []) {
-            queues.isDue = false
-            defer { promises.review(queues) }
-            guard !queues.all.isEmpty, !wakeHeads(of: queues, &tried) else { continue }
-            queues.isDue = true
-            deferred.append(queues)
-        }
-    }
-
-    /// - Returns: false if the key has to be checked again later.
-    private func wakeHeads(of queues: KeyQueues, _ tried: inout Set<Waiter.ID>) -> Bool {
-        let replica: Replica = replica(queues.slot)
-        let database: Database = queues.all.first?.waiters.first?.procedure.database ?? .zero
-        guard admission.isClear(replica, .forWaking, for: database, in: queues.slot), !executor.isTurnLong() else { return false }
-        for (_, queue) in queues.all {
-            guard let first = queue.first, !first.isWoken, tried.insert(first.id).inserted else { continue }
-            for waiter in served(in: queue, queues.slot, replica) {
-                wake(waiter)
-                promises.link(waiter, to: queues)
-            }
-        }
-        // A result based on a corrupt entry is void. The queues are checked again after the repair.
-        return !integrity.hasCorruptEntry(replica)
-    }
-
-    /// Finds the waiters to wake by running their commands in order, on a write set that is then discarded.
-    private func served(in queue: [Waiter], _ slot: Slot, _ replica: Replica) -> ArraySlice<Waiter> {
-        // No page has this version yet.
-        let view: ProcedureView = writeSets.begin(replica.nextVersion ?? .zero, in: slot, of: replica)
-        defer {
-            view.draft.end()
-            executor.clearOverrun()
-        }
-        func isServed(_ waiter: Waiter) -> Bool {
-            view.draft.scope = waiter.procedure.database == .zero ? .slotAmongOthers : .slot
-            guard let reply = try? executor.runner?.run(waiter.procedure, on: view) else { return true }
-            return !reply.isEmpty && ProcedureReply(reply).sequel == nil
-        }
-        guard let first = queue.first, isServed(first) else { return [] }
-        // A command that only reads leaves everything to the next one.
-        guard first.procedure.isWrite else { return queue[...] }
-        // An attempt that overran the turn is undone, so the next one would find the same element.
-        let others: ArraySlice<Waiter> = queue.dropFirst().prefix(Self.wokenAtOnceMax - 1)
-        let count: Int = 1 + others.prefix { executor.overrun == nil && !executor.isTurnLong() && isServed($0) }.count
-        // Attempts from different nodes race each other. Except in a burst, the first waiter should get the first element.
-        return count >= Self.burstMin ? queue.prefix(count) : queue.prefix(count).prefix { $0.id.node == first.id.node }
-    }
-
-    private func wake(_ waiter: Waiter) {
+    func wake(_ waiter: Waiter) {
         guard !waiter.isWoken else { return }
         waiter.isWoken = true
         awakeCount += 1

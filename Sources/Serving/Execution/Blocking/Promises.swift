@@ -96,10 +96,10 @@ final class Promises: AwaitedKeys {
     }
 
     /// The promised key that a request other than a procedure would change, lock or list.
-    func obstacle(to request: ForwardedRequest) -> KeyQueues? {
-        if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot) }
+    func obstacle(to request: ForwardedRequest, wakeWaiters: () -> Void) -> KeyQueues? {
+        if let fetch = request.operation.fetch { return obstacle(to: fetch, in: request.slot, wakeWaiters) }
         if case .crossSlot(.bundle(.run(let part, _))) = request.operation, part.flush != nil {
-            return obstacle(toLockOnShardOf: request.slot)
+            return obstacle(toLockOnShardOf: request.slot, wakeWaiters)
         }
         if case .query(let query) = request.operation { return isRetrying ? nil : obstacle(to: query, in: request.slot) }
         let names: [[UInt8]] =
@@ -125,17 +125,17 @@ final class Promises: AwaitedKeys {
     }
 
     /// A transaction may hold locks that keep a waiter from being woken. So it waits only for those that are awake.
-    private func obstacle(to fetch: SlotFetch, in slot: Slot) -> KeyQueues? {
-        if fetch.span != nil { return fetch.ticket == nil && !fetch.isBrief ? obstacle(toLockOnShardOf: slot) : nil }
+    private func obstacle(to fetch: SlotFetch, in slot: Slot, _ wakeWaiters: () -> Void) -> KeyQueues? {
+        if fetch.span != nil { return fetch.ticket == nil && !fetch.isBrief ? obstacle(toLockOnShardOf: slot, wakeWaiters) : nil }
         guard !fetch.isOfWokenClient, clients.areAny(in: slot), !clients.has(.overtakeWaiters) else { return nil }
-        if clients.isAnyDue { clients.wakeWaiters() }
+        if clients.isAnyDue { wakeWaiters() }
         return fetch.names.lazy.compactMap { [clients] in clients.queues(named: $0, in: slot) }.first { $0.awakeCount > 0 }
     }
 
     /// A command on all keys holds other shards already, so it cannot wait for a waiter that may need those.
-    private func obstacle(toLockOnShardOf slot: Slot) -> KeyQueues? {
+    private func obstacle(toLockOnShardOf slot: Slot, _ wakeWaiters: () -> Void) -> KeyQueues? {
         guard !isRetrying, !clients.has(.overtakeWaiters) else { return nil }
-        if clients.isAnyDue { clients.wakeWaiters() }
+        if clients.isAnyDue { wakeWaiters() }
         func isLocal(_ waiter: Waiter) -> Bool {
             clients.replica(slot).holds(waiter.slot)
                 && clients.keys(of: waiter).allSatisfy { $0.database.slot ?? Slot(key: $0.key) == waiter.slot }

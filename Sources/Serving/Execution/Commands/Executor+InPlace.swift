@@ -7,12 +7,12 @@ import TorcReplication
 /// caller falls back to a procedure.
 extension Executor {
     private func runner(for command: CommandView, in slot: Slot) -> (any ProcedureRunner)? {
-        guard replicator.acceptsAllData, command.database.slot ?? slot == slot, overrun != slot,
-            !isTurnLong()
+        guard replicator.acceptsAllData, command.database.slot ?? slot == slot, runState.overrun != slot,
+            !runState.isTurnLong()
         else { return nil }
-        guard memory.isAnyDatabaseFull, command.isWrite else { return runner }
+        guard memory.isAnyDatabaseFull, command.isWrite else { return runState.runner }
         // In a ring of one shard, a script may SELECT the database that is full.
-        return evictor.isFull(command.database) || command.script != nil && service.isOneShard ? nil : runner
+        return evictor.isFull(command.database) || command.script != nil && config.isOneShard ? nil : runState.runner
     }
 
     /// Runs a command that writes.
@@ -40,7 +40,7 @@ extension Executor {
     func compute(
         _ command: CommandView, as id: RequestID, on view: ProcedureView, _ replica: Replica
     ) -> (answer: BriefAnswer, isBrief: Bool)? {
-        guard let runner = runner(for: command, in: view.slot), !admission.isStuck(replica), hasRoomForReplies(replica),
+        guard let runner = runner(for: command, in: view.slot), !clearance.isStuck(replica), hasRoomForReplies(replica),
             let result = runner.run(command, on: view)
         else { return nil }
         if result.withMessages == nil, ProcedureReply.headBytes + result.reply.count <= Limits.rememberedReplyBytesMax {
@@ -62,7 +62,7 @@ extension Executor {
     /// Runs a command that reads, if nothing in the slot is pending. The caller sees to the confirmation of the leadership.
     /// - Returns: whether `see` was called.
     func show(_ command: CommandView, in slot: Slot, of replica: Replica, _ see: (ReplyView) -> Void) -> Bool {
-        admission.mayReadInPlace(replica, in: slot) && showLatest(command, in: slot, of: replica, see)
+        clearance.mayReadInPlace(replica, in: slot) && showLatest(command, in: slot, of: replica, see)
     }
 
     /// The same behind all writes in the log.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -10,25 +11,36 @@ import TorcWire
 /// long one is one more effect, an entry of `Space.replies`, until its coordinator deletes it or it expires. So whoever has the effects
 /// can give the reply. The exception is a large string that a lone GETSET or GETDEL replaced, which is not written a second time, and a reply that
 /// is longer than any value.
-package final class Executor: ServingPart {
-    /// Nil if this node runs no commands.
-    package var runner: (any ProcedureRunner)?
-    /// True once this turn has taken so long that peers must be heard before another procedure runs.
-    package var isTurnLong: () -> Bool = { false }
-    let snapshots: Snapshots = Snapshots()
-    /// A command of this slot has just used up its share of the turn, so its request need not be tried on the loop again.
-    private(set) var overrun: Slot?
-    /// The procedure that has just run was given up, because it needs this.
-    private var awaited: Awaited?
-
+package final class Executor: ReplicatorAccess {
     /// Longer than a request can be retried.
     private static let replyLifetime = RequestTable.age * 3
 
+    package let replicator: Replicator
+    let config: ServingConfiguration
+    private let lockTable: LockTable
+    let runState: RunState
+    private let snapshots: Snapshots
+    private let responder: Responder
+    let cold: ColdReads
+    private let watchHistory: WatchHistory
+    private let blockedClients: BlockedClients
+    private let heldKeyRules: HeldKeyRules
+    let clearance: Clearance
+    let evictor: Evictor
+    let memory: MemoryLimits
+    private let keyLocks: KeyLocks
     let writeSets: WriteSets
 
-    init(_ replicator: Replicator, _ writeSets: WriteSets) {
-        self.writeSets = writeSets
-        super.init(replicator)
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ runState: RunState,
+        _ snapshots: Snapshots, _ responder: Responder, _ cold: ColdReads, _ watchHistory: WatchHistory,
+        _ blockedClients: BlockedClients, _ heldKeyRules: HeldKeyRules, _ clearance: Clearance, _ evictor: Evictor,
+        _ memory: MemoryLimits, _ keyLocks: KeyLocks, _ writeSets: WriteSets
+    ) {
+        (self.replicator, self.config, self.lockTable, self.runState) = (replicator, config, lockTable, runState)
+        (self.snapshots, self.responder, self.cold, self.watchHistory) = (snapshots, responder, cold, watchHistory)
+        (self.blockedClients, self.heldKeyRules, self.clearance) = (blockedClients, heldKeyRules, clearance)
+        (self.evictor, self.memory, self.keyLocks, self.writeSets) = (evictor, memory, keyLocks, writeSets)
     }
 
     /// Runs a procedure that writes.
@@ -57,7 +69,7 @@ package final class Executor: ServingPart {
         _ procedure: Procedure, as request: RequestID?, in slot: Slot, _ version: Version, _ replica: Replica,
         on snapshot: Snapshots.Snapshot? = nil, isPlainRead: Bool = false
     ) -> WriteAnswer {
-        guard let runner = runner, !procedure.isInquiry else { return .refused(.interrupted) }
+        guard let runner = runState.runner, !procedure.isInquiry else { return .refused(.interrupted) }
         let view = writeSets.begin(version, in: slot, of: replica)
         if procedure.isWrite { writeSets.allowPatches() }
         view.snapshot = snapshot
@@ -67,13 +79,13 @@ package final class Executor: ServingPart {
         let answer: WriteAnswer = run(procedure, by: runner, on: view, as: request)
         if case .refused = answer { view.draft.isVoid = true } else if cold.hasMissed { view.draft.isVoid = true }
         if blockedClients.areAny, answer == .refused(.interrupted), let queues = blockedClients.promises.obstacle {
-            if !cold.hasMissed { awaited = .promise(queues) }
+            if !cold.hasMissed { runState.awaited = .promise(queues) }
             return answer
         }
-        guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, overrun != slot, !cold.hasMissed,
+        guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, runState.overrun != slot, !cold.hasMissed,
             let needed = conflict(of: view, isWrite: procedure.isWrite, replica)
         else { return answer }
-        (awaited, view.draft.isVoid) = (needed, true)
+        (runState.awaited, view.draft.isVoid) = (needed, true)
         return .refused(.interrupted)
     }
 
@@ -88,7 +100,7 @@ package final class Executor: ServingPart {
         -> WriteAnswer
     {
         if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure) { return answer }
-        guard overrun != view.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
+        guard runState.overrun != view.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
         return procedure.isWrite ? settle(reply, ofWrite: request) : .written(.reply(reply))
@@ -118,7 +130,7 @@ package final class Executor: ServingPart {
 
     var expiryOfReplies: Timestamp { Timestamp(milliseconds: wallTime.milliseconds &+ Self.replyLifetime.wholeMilliseconds) }
 
-    func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < service.settings.keptReplyBytesMax }
+    func hasRoomForReplies(_ replica: Replica) -> Bool { replica.tally.spaces.replyBytes < config.settings.keptReplyBytesMax }
 
     func keepIfLong(_ reply: [UInt8], to request: RequestID) {
         if reply.count > Limits.rememberedReplyBytesMax { keep(Content(digesting: reply), to: request) }
@@ -178,7 +190,7 @@ package final class Executor: ServingPart {
     /// Runs a read at `one` on the committed writes of this node's copy.
     /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
     func readCopy(_ procedure: Procedure, in slot: Slot, of replica: Replica) -> Outcome {
-        guard let runner = runner, !procedure.isInquiry, !isTurnLong() else {
+        guard let runner = runState.runner, !procedure.isInquiry, !runState.isTurnLong() else {
             return .refused(.interrupted)
         }
         let view: ProcedureView = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true)
@@ -194,12 +206,5 @@ package final class Executor: ServingPart {
         return .answer(.reply(reply))
     }
 
-    func isInSnapshot(_ id: CollectionID, in slot: Slot) -> Bool { snapshots.need(id, in: slot) }
-
-    func noteOverrun(in slot: Slot) { overrun = slot }
-    func clearOverrun() { (overrun, awaited) = (nil, nil) }
-    var isAwaiting: Bool { awaited != nil }
-    func noteAwaited(_ needed: Awaited) { awaited = needed }
-    func takeAwaited() -> Awaited? { awaited.take() }
     func onTick() { snapshots.removeUnused(for: settings.requestTimeout, now: now) }
 }

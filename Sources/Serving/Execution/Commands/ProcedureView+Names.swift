@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 
 /// The names of a slot as a procedure sees them: the table's, changed by pending writes and by the draft.
@@ -19,7 +20,7 @@ extension ProcedureView {
     private func isTableFlushed(_ database: Database) -> Bool {
         guard case let version = draft.flushVersion(of: database), version != .zero else { return false }
         return draft.hasFlushed(database) || version > replica.log.commit
-            || service.keyspace.unflushedKeys(of: database, in: slot) == 0
+            || sources.keyspace.unflushedKeys(of: database, in: slot) == 0
     }
 
     private func has(_ name: [UInt8], in slot: Slot) -> Bool { draft.entry(name, in: slot).isThere }
@@ -56,7 +57,7 @@ extension ProcedureView {
 
     @discardableResult
     func beginNewNames() -> NewNames {
-        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { draft.holds($1) }.map(\.record)
+        let pending: [RecordKey] = sources.keyspace.pendingRecords(of: replica) { draft.holds($1) }.map(\.record)
         let index: NewNames = NewNames(pending: pending.map { draft.unread($0.name, in: $0.slot) })
         draft.newNames = index
         return index
@@ -82,7 +83,7 @@ extension ProcedureView {
             let wanted: Int = count - found.count
             var seen: [(name: [UInt8], isExpired: Bool, entry: DraftEntry?)] = []
             var (isBeyond, seenSpace): (Bool, Space?) = (false, space)
-            next = service.keyspace.walkNames(in: slot, after: next, countMax: max(wanted, Self.walkCountMin)) { view in
+            next = sources.keyspace.walkNames(in: slot, after: next, countMax: max(wanted, Self.walkCountMin)) { view in
                 (isBeyond, seenSpace) = (!view.key.starts(with: prefix), Space(of: view.key, in: slot))
                 guard !isBeyond, seenSpace == space else { return false }
                 let entry: DraftEntry? = draft.existingEntry(view.key, in: slot)
@@ -123,10 +124,10 @@ extension ProcedureView {
         return page.next == nil ? page.names : nil
     }
 
-    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { service.keyQueries.mark(of: name, in: slot) }
+    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { sources.keyQueries.mark(of: name, in: slot) }
 
     func resume(at mark: KeyMark, in slot: Slot, withPrefix _: [UInt8]) -> [UInt8]? {
-        service.keyQueries.resume(at: mark, in: slot)
+        sources.keyQueries.resume(at: mark, in: slot)
     }
 
     func occupiedDatabases() -> Set<Database> {
@@ -143,7 +144,7 @@ extension ProcedureView {
     }
 
     func keyCount(of database: Database) -> Int {
-        let pending: [RecordKey] = service.keyspace.pendingRecords(of: replica) { Database(of: $0, in: $1) == database }.map(
+        let pending: [RecordKey] = sources.keyspace.pendingRecords(of: replica) { Database(of: $0, in: $1) == database }.map(
             \.record)
         let changed: [RecordKey] = Set(draft.changedKeys(of: database) + pending).sorted()
         return committedKeyCount(of: database) + keysGained(among: changed, of: database)
@@ -151,14 +152,14 @@ extension ProcedureView {
 
     func committedKeyCount(of database: Database) -> Int {
         hasScanned = true
-        return isTableFlushed(database) ? 0 : Int(clamping: service.keyQueries.keyCount(of: database, in: replica, at: draft.now))
+        return isTableFlushed(database) ? 0 : Int(clamping: sources.keyQueries.keyCount(of: database, in: replica, at: draft.now))
     }
 
     /// How many more of these keys exist in the draft's view than in the table.
     func keysGained(among keys: some Sequence<RecordKey>, of database: Database) -> Int {
         let isFlushed: Bool = isTableFlushed(database)
         return keys.reduce(0) { count, key in
-            let wasThere: Bool = !isFlushed && service.keyspace.visibleEntry(key.name, in: key.slot, at: draft.now) != nil
+            let wasThere: Bool = !isFlushed && sources.keyspace.visibleEntry(key.name, in: key.slot, at: draft.now) != nil
             return count + (has(key.name, in: key.slot) ? 1 : 0) - (wasThere ? 1 : 0)
         }
     }
@@ -166,8 +167,8 @@ extension ProcedureView {
     func randomName(of database: Database) -> [UInt8]? {
         hasScanned = true
         for _ in 0..<KeyQueries.drawsMax where !isTableFlushed(database) {
-            guard let slot = database.slot ?? service.keyQueries.randomSlot(of: replica),
-                let name = service.keyQueries.randomName(in: slot)
+            guard let slot = database.slot ?? sources.keyQueries.randomSlot(of: replica),
+                let name = sources.keyQueries.randomName(in: slot)
             else { break }
             if Database(of: name, in: slot) == database, has(name, in: slot) { return name }
         }

@@ -1,11 +1,12 @@
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
 /// The view of a shard on which its leader runs one procedure after another. They change only its write set.
 final class ProcedureView: SlotView {
-    /// Not counted: the service keeps this view, and the thread of a long command must not keep the service.
-    private let owner: Unmanaged<ShardService>
+    /// Not counted: the thread of a long command may be the last to hold the view, and must not keep any part of the node.
+    private let owner: Unmanaged<ViewSources>
     let draft: Draft
     var batch: Batch
     /// Overrides the slot's current records.
@@ -22,9 +23,9 @@ final class ProcedureView: SlotView {
     weak var command: LongCommand?
 
     /// - Parameter gate: a long command's write set reads through it.
-    init(at service: ShardService, behind gate: Gate? = nil) {
-        owner = Unmanaged.passUnretained(service)
-        let writeSets: Unmanaged<WriteSets> = Unmanaged.passUnretained(service.writeSets)
+    init(of owningSets: WriteSets, _ sources: ViewSources, behind gate: Gate?) {
+        owner = Unmanaged.passUnretained(sources)
+        let writeSets: Unmanaged<WriteSets> = Unmanaged.passUnretained(owningSets)
         if let gate {
             draft = Draft { entry, draft in gate.pass { writeSets.takeUnretainedValue().readAndHold(entry, into: draft) } }
         } else {
@@ -35,30 +36,30 @@ final class ProcedureView: SlotView {
     }
 
     @inline(__always)
-    var service: ShardService { owner._withUnsafeGuaranteedRef { $0 } }
-    var replicator: Replicator { service.replicator }
+    var sources: ViewSources { owner._withUnsafeGuaranteedRef { $0 } }
+    var replicator: Replicator { sources.replicator }
     var slot: Slot { draft.slot }
     var replica: Replica { replicator.replica(slot) }
 
     func draw() -> UInt64 { replicator.random.next() }
-    var isTurnLong: Bool { service.executor.isTurnLong() }
-    func noteOverrun() { if !isOfCopy { service.executor.noteOverrun(in: slot) } }
-    var hasRoom: Bool { replicator.acceptsAllData && !service.memory.isAnyDatabaseFull }
-    func shortage(for write: Write) -> String? { hasRoom ? nil : service.memory.shortage(in: replica, for: .write(write)) }
+    var isTurnLong: Bool { sources.runState.isTurnLong() }
+    func noteOverrun() { if !isOfCopy { sources.runState.noteOverrun(in: slot) } }
+    var hasRoom: Bool { replicator.acceptsAllData && !sources.memory.isAnyDatabaseFull }
+    func shortage(for write: Write) -> String? { hasRoom ? nil : sources.memory.shortage(in: replica, for: .write(write)) }
     func duplicate(_ head: Content, from source: Slot, to target: Slot) -> Content? {
         batch.bytes = 0
         return replicator.has(.copyHeadsAlone) ? head : batch.withOwnPages(head, from: source, to: target)
     }
 
     func enter(_ database: Database) -> Bool {
-        guard isOfCopy || service.longCommands.admit(to: database, command, in: replica) else { return false }
+        guard isOfCopy || sources.longCommandQueue.admit(to: database, command, in: replica) else { return false }
         hasEnteredOthers = true
         if command != nil {
             // Until now, other requests could change that database.
             draft.advance(to: replica.nextVersion ?? replica.log.position)
             draft.newNames = nil
         }
-        service.writeSets.noteFlush(of: database, in: self)
+        sources.noteFlush(of: database, in: self)
         return true
     }
 
@@ -80,18 +81,18 @@ final class ProcedureView: SlotView {
     func undo(to mark: Draft.Mark) { if !replicator.has(.keepHalfAScript) { draft.undo(to: mark) } }
 
     var waiters: ((Wait.Line) -> Int)? {
-        guard service.blockedClients.areAny else { return nil }
-        return { [unowned self] in service.blockedClients.count(in: $0, of: $0.name.withUnsafeBytes(draft.slot(of:))) }
+        guard sources.blockedClients.areAny else { return nil }
+        return { [unowned self] in sources.blockedClients.count(in: $0, of: $0.name.withUnsafeBytes(draft.slot(of:))) }
     }
 
     var awaitedKeys: (any AwaitedKeys)? {
-        service.blockedClients.areAny && !isOfCopy ? service.blockedClients.promises.beginProcedure() : nil
+        sources.blockedClients.areAny && !isOfCopy ? sources.blockedClients.promises.beginProcedure() : nil
     }
 
     func keep(_ head: DraftEntry) -> UInt64 {
         let number = draw()
         if let entry = draft.copy(of: head) {
-            service.executor.snapshots.add(
+            sources.snapshots.add(
                 number, of: entry, named: Array(head.name), in: head.slot, replica, now: replicator.now)
         }
         return number

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 
 /// A slot as the thread of a long command sees it: whatever is not in the command's own draft is fetched through the gate.

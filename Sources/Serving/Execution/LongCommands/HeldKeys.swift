@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 
 /// The keys that a long command has read so far, present or missing. Until it ends, others may read them but not change them.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -12,7 +13,6 @@ import TorcStore
 ///
 /// The effects are staged in the command's first home slot. Its other databases get locks that name the first, and go with it.
 extension LongCommands {
-
     /// Appends the next piece of the command's `NewPages`, once the one before it is committed.
     func writePages(of command: LongCommand, _ replica: Replica) {
         guard command.pagesWrittenAt ?? .zero <= replica.log.commit, replicator.hasRoom(replica),
@@ -22,7 +22,7 @@ extension LongCommands {
         guard let version = replicator.propose(.several(markers + piece), in: command.homes[0]) else {
             return requeue(command, replica)
         }
-        (command.pagesWrittenAt, command.dueAt) = (version, now + service.settings.slicePause)
+        (command.pagesWrittenAt, command.dueAt) = (version, now + config.settings.slicePause)
     }
 
     func appendEffects(of command: LongCommand, _ answer: WriteAnswer, _ replica: Replica, _ leadership: Leadership) {
@@ -68,7 +68,7 @@ extension LongCommands {
         }
         for slot in command.homes { lockTable.noteLock(version, at: slot, replica) }
         guard isLast else {
-            (command.phase, command.dueAt) = (.staging(answer, lock), now + service.settings.slicePause)
+            (command.phase, command.dueAt) = (.staging(answer, lock), now + config.settings.slicePause)
             replicator.propose(.several(changes), in: home)
             return
         }
@@ -99,7 +99,7 @@ extension LongCommands {
         guard let version = replica.nextVersion else { return }
         let slot: Slot = lock.id.slot
         var (lock, budget, staged): (SlotLock, WalkBudget, [KeyedEntry]) = (
-            lock, WalkBudget(entries: service.settings.stagedChangesMax, weight: StagedEffect.changeCount), []
+            lock, WalkBudget(entries: config.settings.stagedChangesMax, weight: StagedEffect.changeCount), []
         )
         lock.after = keyspace.walk(.space(.staged), after: lock.after, in: slot, &budget) {
             staged.append(KeyedEntry(key: Array($0.key), entry: $0.entry))
@@ -156,15 +156,6 @@ extension LongCommands {
     private func renewed(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
         guard Space(of: item.key, in: item.slot ?? slot) == .replies, case .set(let content, _) = item.change else { return item }
         return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: executor.expiryOfReplies), slot: item.slot)
-    }
-
-    /// True if this copy may hold some effects of a command and lack others.
-    func isHalfApplied(_ slot: Slot, of replica: Replica) -> Bool {
-        guard !has(.showHalfAppliedEffects) else { return false }
-        return (replica.isPartial ? [slot] : lockTable.lockedSlots(of: replica)).contains { slot in
-            var reader: ByteReader = ByteReader(keyspace.tableEntry(SlotLock.name(in: slot), in: slot)?.value ?? [])
-            return (try? SlotLock(from: &reader)).map { $0.relocation == nil && $0.state == .committed } ?? false
-        }
     }
 }
 

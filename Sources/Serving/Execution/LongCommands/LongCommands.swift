@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -10,90 +11,66 @@ import TorcWire
 /// the shard (`LockTable`), or none that changes the command's keys (`HeldKeyRules`). The same goes for upkeep from the first slice on. So all
 /// slices see the same state, and the command is atomic. A database has one long command at a time, which never waits for another
 /// database while it holds this one.
-package final class LongCommands: ServingPart {
-    /// In the order of their next steps.
-    private(set) var commands: [LongCommand] = []
-    private(set) var nextStepAt: Instant?
-    private var pauses: [Slot: UpkeepPause] = [:]
+package final class LongCommands: ReplicatorAccess {
+    private var hasFreedDatabase: Bool = false
 
     /// Each running command needs a thread, a write set and an interpreter.
     private static let runningMax: Int = 16
     /// How often the loop polls a command that is waiting, or computing on its own thread.
     private static let pollInterval: Duration = .milliseconds(1)
-    /// Expiry may lag this much before long commands pause for it.
-    private static let expiryLagMilliseconds: UInt64 = 500
     /// SCRIPT KILL spares scripts that have only just begun.
     package static let killableAfter: Duration = .milliseconds(100)
 
-    /// True if the request has just been abandoned on the loop for taking too long.
-    func hasOverrun(_ request: ForwardedRequest) -> Bool {
-        guard executor.overrun == request.slot, case .procedure(let procedure) = request.operation else { return false }
-        return procedure.mayRunLong
-    }
+    package let replicator: Replicator
+    let config: ServingConfiguration
+    let lockTable: LockTable
+    private let runState: RunState
+    private let responder: Responder
+    let keyspace: Keyspace
+    private let waitingRequests: WaitingRequests
+    private let heldReads: HeldReads
+    private let upkeep: UpkeepAgenda
+    private let evictor: Evictor
+    private let memory: MemoryLimits
+    let slotLocks: SlotLocks
+    private let reservations: Reservations
+    private let longCommandQueue: LongCommandQueue
+    let writeSets: WriteSets
+    let executor: Executor
+    private let writePath: WritePath
 
-    /// - Parameter joined: nil if the request is a procedure.
-    func begin(_ request: ForwardedRequest, joining joined: JoinedRead? = nil, from origin: Origin, _ replica: Replica) {
-        var given: Procedure? = joined?.procedure
-        if case .procedure(let procedure) = request.operation { given = procedure }
-        guard let procedure = given else { return }
-        if let claim = keyLocks.conflict(ofAllKeysFor: request.slot, isWrite: procedure.isWrite, replica) {
-            executor.clearOverrun()
-            return executor.noteAwaited(.keys(claim))
-        }
-        let home: Slot = lockTable.home(of: procedure.database, for: request.slot, replica)
-        if lockTable.obstacles(at: home, replica) == .keyedCommand {
-            executor.clearOverrun()
-            return executor.noteAwaited(.database(procedure.database))
-        }
-        replicator.check(!lockTable.isLocked(at: home, replica), "a long command begins only in a free database")
-        let command: LongCommand = LongCommand(procedure, for: request, from: origin, at: home, now: now)
-        command.joinedRead = joined
-        if replica.spansRing, joined != nil || !writeSets.view.hasScanned { command.heldKeys = HeldKeys(for: procedure) }
-        lockTable.set(longCommand: command, at: home, replica)
-        pauses[home, default: UpkeepPause()].onCommandQueued(at: now)
-        executor.clearOverrun()
-        commands.append(command)
-        nextStepAt = now
-    }
-
-    /// Lets a procedure into another database of its shard, unless that is locked.
-    /// - Parameter command: nil if the procedure runs on the loop.
-    func admit(to database: Database, _ command: LongCommand?, in replica: Replica) -> Bool {
-        let home: Slot = database.home(in: replica.shard)
-        if command?.homes.contains(home) == true { return true }
-        // A procedure on the loop is checked for locks on keys when it has run.
-        if command == nil, lockTable.obstacles(at: home, replica) == .keyedCommand { return true }
-        let claim: Claim? = command == nil ? nil : keyLocks.conflict(ofAllKeysFor: home, isWrite: true, replica)
-        if let awaited: Awaited = lockTable.isLocked(at: home, replica) ? .database(database) : claim.map(Awaited.keys) {
-            guard !has(.selectPastLocks) else { return true }
-            if let command { command.awaited = awaited } else { executor.noteAwaited(awaited) }
-            return false
-        }
-        if let command {
-            command.homes.append(home)
-            lockTable.set(longCommand: command, at: home, replica)
-        }
-        return true
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ runState: RunState,
+        _ responder: Responder, _ keyspace: Keyspace, _ waitingRequests: WaitingRequests, _ heldReads: HeldReads,
+        _ upkeep: UpkeepAgenda, _ evictor: Evictor, _ memory: MemoryLimits, _ slotLocks: SlotLocks, _ reservations: Reservations,
+        _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets, _ executor: Executor, _ writePath: WritePath
+    ) {
+        (self.replicator, self.config, self.lockTable, self.runState) = (replicator, config, lockTable, runState)
+        (self.responder, self.keyspace, self.waitingRequests, self.heldReads) = (responder, keyspace, waitingRequests, heldReads)
+        (self.upkeep, self.evictor, self.memory, self.slotLocks) = (upkeep, evictor, memory, slotLocks)
+        (self.reservations, self.longCommandQueue, self.writeSets) = (reservations, longCommandQueue, writeSets)
+        (self.executor, self.writePath) = (executor, writePath)
     }
 
     /// Advances one command in each turn, round-robin.
-    func step() {
-        if let index = commands.firstIndex(where: { $0.dueAt <= now }), case let command = commands[index],
+    /// - Returns: true if a database has become free.
+    func step() -> Bool {
+        if let index = lockTable.longCommands.firstIndex(where: { $0.dueAt <= now }),
+            case let command = lockTable.longCommands[index],
             case let replica = replica(command.request.slot), let leadership = replica.leadership
         {
-            commands.append(commands.remove(at: index))
+            lockTable.longCommands.append(lockTable.longCommands.remove(at: index))
             command.dueAt = now + Self.pollInterval
             step(command, replica, leadership)
         }
-        nextStepAt = commands.map(\.dueAt).min()
+        longCommandQueue.nextStepAt = lockTable.longCommands.map(\.dueAt).min()
+        return exchange(&hasFreedDatabase, with: false)
     }
-
-    func commands(in replica: Replica) -> [LongCommand] { commands.filter { replica.holds($0.request.slot) } }
 
     /// A repair may begin and end between two steps of a command.
     func onSuspend(of replica: Replica) {
         guard !has(.resumeLongCommandsAfterRepair) else { return }
-        for command in commands(in: replica) { command.wasSuspended = true }
+        for command in lockTable.longCommands(in: replica) { command.wasSuspended = true }
     }
 
     private func step(_ command: LongCommand, _ replica: Replica, _ leadership: Leadership) {
@@ -102,7 +79,7 @@ package final class LongCommands: ServingPart {
         guard failure == nil, command.isDecided || mayContinue else { return requeue(command, replica) }
         if command.awaited != nil {
             requeue(command, replica)
-            return admission.resumeBlocked()
+            return hasFreedDatabase = true
         }
         // Fail instead of retrying: the command's own staged effects may have filled the member.
         if !command.isDecided, let write = command.capacityNeeded, let reason = memory.shortage(in: replica, for: .write(write)) {
@@ -112,7 +89,7 @@ package final class LongCommands: ServingPart {
                     .outcome(.full(reason)), to: command.request.number, at: command.origin)
             }
         }
-        if command.heldKeys.map(heldKeyRules.mustGiveUp) == true { command.restartExclusively() }
+        if command.heldKeys.map(mustGiveUp) == true { command.restartExclusively() }
         if case .computed(.refused) = command.phase { command.undoSideEffects() }
         switch command.phase {
         case .queued where waitsForUpkeep(command, replica): command.skipTime(until: now)
@@ -123,7 +100,7 @@ package final class LongCommands: ServingPart {
         case .computed(let answer) where !command.procedure.isWrite:
             let outcome: Outcome = command.outcome ?? executor.outcome(ofRead: answer, replica)
             end(command, replica) {
-                readPath.awaitConfirmation(of: command.request, from: command.origin, replica, outcome: outcome)
+                heldReads.awaitConfirmation(of: command.request, from: command.origin, replica, outcome: outcome)
             }
         case .computed where !command.pages.isEmpty: if leadership.phase == .open { writePages(of: command, replica) }
         case .computed(let answer): if leadership.phase == .open { appendEffects(of: command, answer, replica, leadership) }
@@ -138,26 +115,23 @@ package final class LongCommands: ServingPart {
         guard command.allowsRemovals else { return false }
         let spansShard: Bool = replica.spansRing && command.procedure.database == .zero
         let home: Slot = command.homes[0]
-        return pauses[home]?.holds(
-            at: now, hasWork: spansShard ? replica.slots.contains(where: hasOverdueUpkeep) : hasOverdueUpkeep(in: home))
+        return longCommandQueue.pauses[home]?.holds(
+            at: now,
+            hasWork: spansShard ? replica.slots.contains(where: upkeep.hasOverdueUpkeep) : upkeep.hasOverdueUpkeep(in: home))
             == true
     }
 
-    func hasOverdueUpkeep(in slot: Slot) -> Bool {
-        census.expiries.soonest(in: slot).milliseconds < wallTime.milliseconds.less(Self.expiryLagMilliseconds)
-            || collector.hasWork(in: slot) || keyspace.flushing.contains(slot)
-    }
-
-    package var scriptTimeLimit: Duration { .milliseconds(service.parameters.scriptTimeLimitMilliseconds) }
+    package var scriptTimeLimit: Duration { .milliseconds(config.parameters.scriptTimeLimitMilliseconds) }
 
     // MARK: Running
 
     private func start(_ command: LongCommand, _ replica: Replica) {
         if memory.hasMemoryLimits, command.allowsRemovals, evictor.catchUp(in: command.procedure.database) { return }
         let (procedure, gate): (Procedure, Gate) = (command.procedure, Gate())
-        guard commands.count(where: \.isRunning) < Self.runningMax, let runner = executor.runner?.makeRunner(behind: gate)
+        guard lockTable.longCommands.count(where: \.isRunning) < Self.runningMax,
+            let runner = runState.runner?.makeRunner(behind: gate)
         else { return }
-        let own: ProcedureView = ProcedureView(at: service, behind: gate)
+        let own: ProcedureView = writeSets.makeView(behind: gate)
         // New collections get their ids from this version. If the command commits, an entry has used the version, so they are
         // unique.
         let version: Version = procedure.isWrite ? replica.nextVersion ?? .zero : replica.log.position
@@ -203,18 +177,18 @@ package final class LongCommands: ServingPart {
     /// - Returns: the answer, and how many changes go into one log entry; nil if all do, because they are few or a member cannot stage them.
     private func settleLong(_ reply: Content, to request: RequestID, changes: Int) -> (WriteAnswer, Int?) {
         let fits: Bool =
-            changes < service.settings.stagedChangesMax
+            changes < config.settings.stagedChangesMax
             && writeSets.view.draft.changedBytes + reply.bytes.count <= Limits.piecePayloadMax
         let answer: WriteAnswer = executor.settle(reply.bytes, digested: reply, ofWrite: request, mayStage: !fits)
-        return (answer, fits ? nil : service.settings.stagedChangesMax)
+        return (answer, fits ? nil : config.settings.stagedChangesMax)
     }
 
     private func advance(_ command: LongCommand) {
         guard case .running(let run, let own) = command.phase else { return }
-        let progress: SlicedRun<LongResult>.Progress = writeSets.showing(own) { run.advance(by: service.settings.slice) }
+        let progress: SlicedRun<LongResult>.Progress = writeSets.showing(own) { run.advance(by: config.settings.slice) }
         if own.hasScanned, command.heldKeys != nil { return command.restartExclusively() }
         switch progress {
-        case .reading: command.dueAt = now + service.settings.slicePause
+        case .reading: command.dueAt = now + config.settings.slicePause
         case .computing: break
         case .finished(let result):
             (command.phase, command.effects, command.events) = (.computed(result.answer), result.effects, result.events[...])
@@ -225,13 +199,13 @@ package final class LongCommands: ServingPart {
 
     /// The long commands with a script that may still be running, and for how long.
     package var runningScripts: [(procedure: Procedure, time: Duration)] {
-        commands.filter(\.runsScript).map { ($0.procedure, $0.runTime) }
+        lockTable.longCommands.filter(\.runsScript).map { ($0.procedure, $0.runTime) }
     }
 
     /// SCRIPT KILL. Nothing of a script that still runs has been applied, so it can always be ended.
     /// - Returns: how many were ended.
     package func killScripts() -> Int {
-        let scripts: [LongCommand] = commands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
+        let scripts: [LongCommand] = lockTable.longCommands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
         for script in scripts { script.phase = .computed(.refused(.killed)) }
         return scripts.count
     }
@@ -251,7 +225,7 @@ package final class LongCommands: ServingPart {
         answering()
         // Start the transfer before admitting the next request, which may be long too.
         if command.delaysTransfer { replicator.step(replica) }
-        admission.resumeBlocked()
+        hasFreedDatabase = true
     }
 
     /// Drops a long command. Its request is held again, ahead of those that came after it.
@@ -259,16 +233,23 @@ package final class LongCommands: ServingPart {
         remove(command, replica)
         guard !command.isDecided else { return responder.respond(.again, to: command.request.number, at: command.origin) }
         command.undoSideEffects()
-        admission.holdFirst(command.request, from: command.origin, replica, awaited: command.awaited)
+        waitingRequests.holdFirst(command.request, from: command.origin, replica, awaited: command.awaited)
     }
 
     private func remove(_ command: LongCommand, _ replica: Replica) {
-        commands.removeAll { $0 === command }
-        pauses[command.homes[0]]?.onCommandEnded(at: now)
+        lockTable.longCommands.removeAll { $0 === command }
+        longCommandQueue.pauses[command.homes[0]]?.onCommandEnded(at: now)
         for home in command.homes {
             lockTable.set(longCommand: nil, at: home, replica)
             slotLocks.noticeLock(in: home)
         }
+    }
+
+    /// Whether the command has to start again and hold its databases. A database that lives in one slot cannot evict while a key there is
+    /// held, so its writes must wait before it grows far beyond its `maxmemory`.
+    private func mustGiveUp(_ held: HeldKeys) -> Bool {
+        held.areInsufficient(at: wallTime)
+            || memory.hasMemoryLimits && held.slots.contains { Database(in: $0).map(evictor.isFarBehind) == true }
     }
 }
 

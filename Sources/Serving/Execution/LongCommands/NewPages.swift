@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 
 /// The pages of the collections that a long command has created. No head leads to them yet, so they can be written ahead of its other

@@ -1,24 +1,36 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcStore
 
 /// Serves reads straight from their buffers. The GETs of one client or message form a `ReadGroup`, which waits for one confirmation.
 ///
 /// Invariant: a group is confirmed only if each of its shards is still in the epoch in which it was read.
-package final class InPlaceReads: ServingPart {
+package final class InPlaceReads: ReplicatorAccess {
     /// A larger value goes through `ReadPath`, which shares it instead of copying it.
     private static let valueBytesMax: Int = 4_096
     /// After this long the members are asked again, and a group's reads no longer wait for each other.
     private static let patience: Duration = .milliseconds(100)
 
     private var groups: RoundQueue<ReadGroup> = RoundQueue()
-    private let admission: Admission
-    private let keyspace: Keyspace
-    private let memory: MemoryLimits
 
-    init(_ replicator: Replicator, _ admission: Admission, _ keyspace: Keyspace, _ memory: MemoryLimits) {
-        (self.admission, self.keyspace, self.memory) = (admission, keyspace, memory)
-        super.init(replicator)
+    package let replicator: Replicator
+    /// Stored, since reading it from the replicator costs each GET a retain and a release.
+    private let store: any Store
+    private let responder: Responder
+    private let keyspace: Keyspace
+    private let clearance: Clearance
+    private let heldReads: HeldReads
+    private let memory: MemoryLimits
+    private let executor: Executor
+
+    init(
+        _ replicator: Replicator, _ responder: Responder, _ keyspace: Keyspace, _ clearance: Clearance, _ heldReads: HeldReads,
+        _ memory: MemoryLimits, _ executor: Executor
+    ) {
+        (self.replicator, self.responder, self.keyspace, self.clearance) = (replicator, responder, keyspace, clearance)
+        (self.heldReads, self.memory, self.executor, store) = (heldReads, memory, executor, replicator.store)
     }
 
     package func makeReadGroup(for origin: Origin) -> ReadGroup {
@@ -55,7 +67,7 @@ package final class InPlaceReads: ServingPart {
         guard replica.memberCount == 1 || request.consistency == .one, failure == nil else { return nil }
         var takesMore: Bool?
         if case .get = request.kind {
-            guard admission.mayReadLocally(replica, in: request.slot, at: request.consistency) else { return nil }
+            guard clearance.mayReadLocally(replica, in: request.slot, at: request.consistency) else { return nil }
             _ = showCommitted(request, bytesMax: .max) { takesMore = hear(request, .answered(.value($0))) }
         } else if case .command(let command) = request.kind, replica.memberCount == 1 {
             _ = executor.show(command, in: request.slot, of: replica) { takesMore = hear(request, .answered(.reply($0))) }
@@ -68,7 +80,7 @@ package final class InPlaceReads: ServingPart {
     @inline(__always)
     func show(_ request: RequestView, of replica: Replica, _ see: (EntryView?) -> Void) -> Bool {
         guard request.consistency != .one, failure == nil, !has(.readWhenConfirmed),
-            admission.mayReadInPlace(replica, in: request.slot)
+            clearance.mayReadInPlace(replica, in: request.slot)
         else {
             return false
         }
@@ -119,7 +131,7 @@ package final class InPlaceReads: ServingPart {
         guard item.replica.epoch == item.epoch, let leadership = item.replica.leadership else {
             return false
         }
-        return admission.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
+        return clearance.isClear(item.replica, .forAnswer) && confirmations.isConfirmed(round, item.replica, leadership)
     }
 
     /// Voids all reads of the shard. Other reads in a peer's group stay.
@@ -142,7 +154,7 @@ package final class InPlaceReads: ServingPart {
         for group in groups.filter({ now.since($0.since) > Self.patience }) {
             for item in group.items { confirmations.want(for: item.replica) }
         }
-        readPath.hurry()
+        heldReads.hurry()
     }
 
     /// True if only some of its shards are unconfirmed, or if it has waited so long that there may be no majority.

@@ -1,28 +1,54 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
 
 /// Computes reads, and keeps their results until a majority has confirmed the leader and the writes that they show are committed.
-package final class ReadPath: ServingPart {
-    private var reads: RoundQueue<WaitingRead> = RoundQueue()
-    private lazy var backupReader: BackupReader = attached(BackupReader(replicator))
-    private let inPlace: InPlaceReads
+package final class ReadPath: ReplicatorAccess {
     private var hasLateGroups: Bool = false
-    /// Whether something that a read waits for may have happened.
-    private(set) var isDue: Bool = false
 
-    init(_ replicator: Replicator, _ inPlace: InPlaceReads) {
-        self.inPlace = inPlace
-        super.init(replicator)
+    package let replicator: Replicator
+    private let runState: RunState
+    private let responder: Responder
+    private let cold: ColdReads
+    private let keyspace: Keyspace
+    private let keyQueries: KeyQueries
+    private let watchHistory: WatchHistory
+    private let clearance: Clearance
+    private let waitingRequests: WaitingRequests
+    private let heldReads: HeldReads
+    private let memory: MemoryLimits
+    private let longCommandQueue: LongCommandQueue
+    private let writeSets: WriteSets
+    private let executor: Executor
+    private let backupCuts: BackupCuts
+    private let backupReader: BackupReader
+    private let lockSteps: LockSteps
+    private let participant: Participant
+    private let provisional: ProvisionalResponder
+    private let inPlaceReads: InPlaceReads
+    private let earlyAnswers: EarlyAnswers
+
+    init(
+        _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ keyQueries: KeyQueries, _ watchHistory: WatchHistory, _ clearance: Clearance, _ waitingRequests: WaitingRequests,
+        _ heldReads: HeldReads, _ memory: MemoryLimits, _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets,
+        _ executor: Executor, _ backupCuts: BackupCuts, _ backupReader: BackupReader, _ lockSteps: LockSteps,
+        _ participant: Participant, _ provisional: ProvisionalResponder, _ inPlaceReads: InPlaceReads,
+        _ earlyAnswers: EarlyAnswers
+    ) {
+        (self.replicator, self.runState, self.responder, self.cold) = (replicator, runState, responder, cold)
+        (self.keyspace, self.keyQueries, self.watchHistory, self.clearance) = (keyspace, keyQueries, watchHistory, clearance)
+        (self.waitingRequests, self.heldReads, self.memory) = (waitingRequests, heldReads, memory)
+        (self.longCommandQueue, self.writeSets, self.executor) = (longCommandQueue, writeSets, executor)
+        (self.backupCuts, self.backupReader, self.lockSteps) = (backupCuts, backupReader, lockSteps)
+        (self.participant, self.provisional, self.inPlaceReads) = (participant, provisional, inPlaceReads)
+        self.earlyAnswers = earlyAnswers
     }
 
-    /// True if further reads have to wait until some results have left.
-    var isFull: Bool { reads.bytes >= Limits.heldReadBytesMax }
-
-    func hurry() { isDue = true }
-    func onCommit() { isDue = isDue || reads.hasOthers || hasLateGroups }
+    func onCommit() { heldReads.isDue = heldReads.isDue || heldReads.reads.hasOthers || hasLateGroups }
 
     /// Answers a read at `one` from the committed writes of this node's copy.
     func readCopy(_ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
@@ -39,7 +65,7 @@ package final class ReadPath: ServingPart {
 
     /// - Returns: `interrupted` if the copy cannot answer, so that the coordinator asks the leader.
     private func join(_ read: JoinedRead, onCopy replica: Replica, in slot: Slot) -> Outcome {
-        guard !read.isLong, !executor.isTurnLong() else { return .refused(.interrupted) }
+        guard !read.isLong, !runState.isTurnLong() else { return .refused(.interrupted) }
         let view: ProcedureView = writeSets.begin(replica.log.commit, in: slot, of: replica, isOfCopy: true)
         defer { view.draft.end() }
         let outcome: Outcome = read.outcome(in: view)
@@ -60,14 +86,14 @@ package final class ReadPath: ServingPart {
     /// Answers a GET of this node's own client at once, so that it counts towards no limit on waiting reads.
     /// - Returns: nil if it has to wait for a member, a write or the disk, or if the string is paged.
     package func readLocally(_ key: [UInt8], in slot: Slot, at consistency: Consistency) -> Outcome? {
-        guard admission.mayReadLocally(replica(slot), in: slot, at: consistency) else { return nil }
+        guard clearance.mayReadLocally(replica(slot), in: slot, at: consistency) else { return nil }
         return cold.attempt { readEntry(key, in: slot) }.flatMap { $0.pagedStringBytes == 0 ? $0 : nil }
     }
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, in: request.slot, of: replica) }
         if case .lock(.ask(let version, let isDriver)) = request.operation {
-            return slotLocks.answer(about: SlotLock.ID(slot: request.slot, version: version), isDriver: isDriver, replica)
+            return lockSteps.answer(about: SlotLock.ID(slot: request.slot, version: version), isDriver: isDriver, replica)
         }
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }
@@ -150,7 +176,7 @@ package final class ReadPath: ServingPart {
         case .randomKey: return keyQueries.randomKey()
         case .emptySlots:
             return .slots(
-                SlotSet(replica.slots.filter { replica.tally(of: $0).keys == 0 && !admission.mayMeetLock(in: $0, replica) }).words
+                SlotSet(replica.slots.filter { replica.tally(of: $0).keys == 0 && !clearance.mayMeetLock(in: $0, replica) }).words
             )
         case .page(let after, let known, let takesLarge, let cut):
             return backupReader.page(after: after, known: known, takesLarge: takesLarge, in: slot, at: cut)
@@ -166,24 +192,6 @@ package final class ReadPath: ServingPart {
         guard version <= max(replica.log.durable, replica.log.commit) else { return 0 }
         return leadership.flows.count {
             configuration.members.contains($0.member) && $0.isDeclared && $0.acknowledged >= version
-        }
-    }
-
-    /// The last pending write that the answer may depend on.
-    private func pendingWrite(beneath request: ForwardedRequest, of replica: Replica) -> Version {
-        switch request.operation {
-        case .query(.entries(let keys)):
-            keys.reduce(keyspace.pendingFlush(in: request.slot)) {
-                max($0, replica.lastPending(of: $1, in: request.slot)?.version ?? .zero)
-            }
-        // Its answer names the position.
-        case .query(.keys), .query(.entriesSince), .query(.page), .query(.emptySlots), .query(.names): replica.log.position
-        // It may have read anything.
-        case .procedure, .lock, .crossSlot: replica.log.position
-        case .query(.holders), .query(.place), .query(.randomKey), .query(.openCut), .query(.closeCut):
-            .zero
-        default:
-            max(keyspace.pendingFlush(in: request.slot), replica.lastPending(of: request.key, in: request.slot)?.version ?? .zero)
         }
     }
 
@@ -204,45 +212,42 @@ package final class ReadPath: ServingPart {
         var joined: JoinedRead?
         let attempt: Outcome?? = cold.attempt(if: isAttempt) {
             let outcome: Outcome? = snapshot(for: request, of: replica)
-            joined = outcome.flatMap { JoinedRead(request, outcome: $0, isTurnLong: executor.isTurnLong()) }
+            joined = outcome.flatMap { JoinedRead(request, outcome: $0, isTurnLong: runState.isTurnLong()) }
             guard let joined, !joined.isLong else { return outcome }
             return join(joined, in: request.slot, of: replica)
         }
-        guard let outcome = attempt, !executor.isAwaiting else { return }
-        if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
-        if let joined, joined.isLong { return longCommands.begin(request, joining: joined, from: origin, replica) }
-        if case .refused = outcome, longCommands.hasOverrun(request) { return longCommands.begin(request, from: origin, replica) }
+        guard let outcome = attempt, !runState.isAwaiting else { return }
+        if integrity.stopIfCorrupt(replica) { return waitingRequests.hold(request, from: origin, replica) }
+        if let joined, joined.isLong {
+            return longCommandQueue.begin(request, joining: joined, hasScanned: writeSets.view.hasScanned, from: origin, replica)
+        }
+        if case .refused = outcome, longCommandQueue.hasOverrun(request) {
+            return longCommandQueue.begin(request, hasScanned: writeSets.view.hasScanned, from: origin, replica)
+        }
         // A joined value has memory of its own, and only waiting reads count towards a limit.
         if isEarly, joined == nil, let outcome, !isProcedureOfSeveralDatabases(request) {
             return responder.respond(.outcome(outcome), to: request.number, at: origin)
         }
-        awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
+        heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
     }
 
     private func isProcedureOfSeveralDatabases(_ request: ForwardedRequest) -> Bool {
         if case .procedure = request.operation { writeSets.view.hasEnteredOthers } else { false }
     }
 
-    /// - Parameter outcome: nil if it is to be read from the table once it is confirmed.
-    func awaitConfirmation(
-        of request: ForwardedRequest, from origin: Origin, _ replica: Replica, outcome: Outcome?
-    ) {
-        replicator.hurryDelayed(in: replica)
-        let after = has(.readUncommitted) ? .zero : pendingWrite(beneath: request, of: replica)
-        reads.append(
-            WaitingRead(
-                request, from: origin, of: replica, after: after, round: confirmations.nextRound, since: now,
-                snapshot: outcome))
-        confirmations.want(for: replica)
+    /// - Returns: true if further reads, which had to wait for these, may run now.
+    func answerReads() -> Bool {
+        heldReads.isDue = false
+        hasLateGroups = inPlaceReads.settle()
+        guard !heldReads.reads.isEmpty else { return false }
+        let wasFull: Bool = heldReads.isFull
+        answerConfirmedReads()
+        return wasFull && !heldReads.isFull
     }
 
-    func answerReads() {
-        isDue = false
-        hasLateGroups = inPlace.settle()
-        guard !reads.isEmpty else { return }
-        let wasFull: Bool = isFull
-        defer { if wasFull, !isFull { admission.resumeBlocked() } }
-        reads.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) { read in
+    private func answerConfirmedReads() {
+        heldReads.reads.take(through: has(.readWithoutConfirmation) ? confirmations.askedRound : confirmations.heardRound) {
+            read in
             let replica = read.replica
             guard let leadership = replica.leadership, !leadership.isOpening, !replica.isSealed, !replica.isDisputed
             else { return false }
@@ -260,7 +265,7 @@ package final class ReadPath: ServingPart {
                 confirmations.isConfirmed(read.round, replica, leadership)
             else { return false }
             // It reads the tables of all shards that this node leads.
-            if case .query(.randomKey) = read.request.operation, service.provisional.holdsBack(readFrom: read.since) {
+            if case .query(.randomKey) = read.request.operation, provisional.holdsBack(readFrom: read.since) {
                 return false
             }
             let outcome: Outcome = read.snapshot ?? self.read(read.request, of: replica)
@@ -273,30 +278,30 @@ package final class ReadPath: ServingPart {
 
     /// Drops the reads that their coordinators have given up. Slow reads ask for another round, since members come and go.
     func onTick() {
-        inPlace.onTick()
-        guard !reads.isEmpty else { return }
-        if reads.hasOthers { hurry() }
-        reads.removeAll { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }
-        for read in reads.filter({ now.since($0.since) > .milliseconds(100) }) {
+        inPlaceReads.onTick()
+        guard !heldReads.reads.isEmpty else { return }
+        if heldReads.reads.hasOthers { heldReads.hurry() }
+        heldReads.reads.removeAll { replicator.timeoutClock.since($0.since) >= settings.requestTimeout }
+        for read in heldReads.reads.filter({ now.since($0.since) > .milliseconds(100) }) {
             if read.replica.leadership != nil { confirmations.want(for: read.replica) }
         }
     }
 
-    /// The copy may no longer be shown, so the reads that await a confirmation go back to the gate.
-    func readmitReads(of replica: Replica) {
+    /// The copy may no longer be shown, so the reads that await a confirmation have to be admitted again.
+    func withdrawReads(of replica: Replica) -> [WaitingRead] {
         let waiting: [WaitingRead] = takeReads(of: replica)
-        for group in inPlace.takeReadGroups(of: replica) { responder.end(group, .void) }
-        for read in waiting { admission.dispatch(read.request, from: read.origin) }
+        for group in inPlaceReads.takeReadGroups(of: replica) { responder.end(group, .void) }
+        return waiting
     }
 
     /// This node no longer leads the shard.
     func handBackReads(of replica: Replica) {
-        for group in inPlace.takeReadGroups(of: replica) { responder.endSoon(group, .void) }
+        for group in inPlaceReads.takeReadGroups(of: replica) { responder.endSoon(group, .void) }
         for read in takeReads(of: replica) { responder.respond(.again, to: read.request.number, at: read.origin) }
     }
 
     private func takeReads(of replica: Replica) -> [WaitingRead] {
-        defer { reads.removeAll { $0.replica === replica } }
-        return reads.filter { $0.replica === replica }
+        defer { heldReads.reads.removeAll { $0.replica === replica } }
+        return heldReads.reads.filter { $0.replica === replica }
     }
 }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -11,7 +12,7 @@ import TorcWire
 ///
 /// A client may thus know of a write that is still pending at the leader, so every read there must wait for the pending writes that it could
 /// see. Keyspace events and invalidations leave at the commit and must not come after the reply, so nothing is provisional while they are on.
-package final class ProvisionalResponder: ServingPart {
+package final class ProvisionalResponder: ReplicatorAccess {
     /// The writes that one member has forwarded to one shard, and that have no response yet.
     private final class Queue {
         let leadership: Leadership
@@ -44,6 +45,17 @@ package final class ProvisionalResponder: ServingPart {
     private var waitingReads: Deque<(since: Instant, read: () -> Void)> = Deque()
     /// When `remindSlowMembers` has work.
     private(set) var nextReminderAt: Instant?
+
+    package let replicator: Replicator
+    private let responder: Responder
+    private let keyEvents: KeyEvents
+    private let memory: MemoryLimits
+    private let votes: VoteTable
+
+    init(_ replicator: Replicator, _ responder: Responder, _ keyEvents: KeyEvents, _ memory: MemoryLimits, _ votes: VoteTable) {
+        (self.replicator, self.responder, self.keyEvents, self.memory) = (replicator, responder, keyEvents, memory)
+        self.votes = votes
+    }
 
     /// A member acknowledges a write before it answers its client. Call this before a peer's request or answer is handled, so that the
     /// client's next read does not find the write pending, and its next write is judged by the memory that the first has taken or freed.
@@ -144,7 +156,7 @@ package final class ProvisionalResponder: ServingPart {
     /// - Parameter replica: nil for all shards.
     func areCommitted(asOf time: Instant, in replica: Replica? = nil) -> Bool {
         sent.allSatisfy { $0.time > time || $0.isCommitted || replica != nil && replica !== $0.queue.replica }
-            && service.votes.areApplied(asOf: time, in: replica)
+            && votes.areApplied(asOf: time, in: replica)
     }
 
     /// The writes without a response join the others that wait. A member that holds responses sends their requests again in the next epoch.

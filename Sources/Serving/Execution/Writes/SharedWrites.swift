@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -10,7 +11,7 @@ import TorcReplication
 /// - Between `add` and `close`, nothing else reads or writes the shard. So no client can see a state between two of the writes.
 /// - Each write gets the answer that it would get alone, and the entry remembers all their ids.
 /// - No client is told the version that they share.
-package final class SharedWrites: ServingPart {
+package final class SharedWrites: ReplicatorAccess {
     private struct Group {
         let replica: Replica
         let leadership: Leadership
@@ -26,18 +27,24 @@ package final class SharedWrites: ServingPart {
     private static let writesMax: Int = 64
     private static let changedBytesMax: Int = 256 << 10
 
-    private let admission: Admission
-    private let writeSets: WriteSets
-    private let executor: Executor
-    private let writePath: WritePath
     private var group: Group?
     private var writes: [WaitingWrite] = []
 
+    package let replicator: Replicator
+    private let keyspace: Keyspace
+    private let keyEvents: KeyEvents
+    private let clearance: Clearance
+    private let writeSets: WriteSets
+    private let executor: Executor
+    private let earlyAnswers: EarlyAnswers
+    private let writePath: WritePath
+
     init(
-        _ replicator: Replicator, _ admission: Admission, _ writeSets: WriteSets, _ executor: Executor, _ writePath: WritePath
+        _ replicator: Replicator, _ keyspace: Keyspace, _ keyEvents: KeyEvents, _ clearance: Clearance, _ writeSets: WriteSets,
+        _ executor: Executor, _ earlyAnswers: EarlyAnswers, _ writePath: WritePath
     ) {
-        (self.admission, self.writeSets, self.executor, self.writePath) = (admission, writeSets, executor, writePath)
-        super.init(replicator)
+        (self.replicator, self.keyspace, self.keyEvents, self.clearance) = (replicator, keyspace, keyEvents, clearance)
+        (self.writeSets, self.executor, self.earlyAnswers, self.writePath) = (writeSets, executor, earlyAnswers, writePath)
     }
 
     /// False where each write needs its own entry: tracking tells writers apart by version, a cold key voids a whole write set, and an
@@ -61,7 +68,7 @@ package final class SharedWrites: ServingPart {
     /// - Precondition: `isEnabled`; no group is open, or it has room.
     /// - Returns: false if nothing was done.
     func add(_ request: RequestView, as id: RequestID, from origin: Origin, in replica: Replica) -> Bool {
-        guard !admission.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
+        guard !clearance.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
             isOpen || open(replica, at: request.slot, first: id, from: origin)
         else { return false }
         let view: ProcedureView = writeSets.view
@@ -79,8 +86,8 @@ package final class SharedWrites: ServingPart {
     }
 
     private func open(_ replica: Replica, at slot: Slot, first: RequestID, from origin: Origin) -> Bool {
-        guard admission.takesData(replica),
-            admission.isLedSteadily(replica) || admission.isFollowed(replica, by: replica.memberCount / 2),
+        guard clearance.takesData(replica),
+            clearance.isLedSteadily(replica) || clearance.isFollowed(replica, by: replica.memberCount / 2),
             let leadership = replica.leadership,
             leadership.phase == .open, replicator.hasRoom(replica), let version = replica.nextVersion
         else { return false }

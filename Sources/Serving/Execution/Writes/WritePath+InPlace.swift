@@ -15,11 +15,11 @@ extension WritePath {
         _ request: RequestView, as id: RequestID, number: UInt64, from origin: Origin,
         _ see: (AnswerView) -> Bool = { _ in false }
     ) -> LogEntry? {
-        guard let replica = replicator.replicasBySlot[request.slot.index], admission.takesData(replica),
-            !admission.mayMeetLock(in: request.slot, replica),
-            case var isEarly = earlyAnswers.allows(request, in: replica), isEarly || admission.isLedSteadily(replica),
+        guard let replica = replicator.replicasBySlot[request.slot.index], clearance.takesData(replica),
+            !clearance.mayMeetLock(in: request.slot, replica),
+            case var isEarly = earlyAnswers.allows(request, in: replica), isEarly || clearance.isLedSteadily(replica),
             let leadership = replica.leadership, leadership.phase == .open, replicator.hasRoom(replica),
-            !parking.mustAwaitAdmission(replica),
+            !waitingRequests.mustAwaitAdmission(replica),
             let version = replica.nextVersion
         else { return nil }
         cold.beginAttempt()

@@ -1,4 +1,5 @@
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -7,27 +8,38 @@ import TorcWire
 ///
 /// A write that changes nothing, such as a failed compare-and-set, is appended too. That makes its answer linearizable, and records its id:
 /// a duplicate that is still on its way cannot take effect after the client was told that it did not.
-package final class WritePath: ServingPart {
-    let admission: Admission
-    let memory: MemoryLimits
+package final class WritePath: ReplicatorAccess {
+    package let replicator: Replicator
+    private let runState: RunState
+    let responder: Responder
+    let cold: ColdReads
+    private let keyspace: Keyspace
+    let keyEvents: KeyEvents
+    let clearance: Clearance
+    let waitingRequests: WaitingRequests
+    private let memory: MemoryLimits
+    private let longCommandQueue: LongCommandQueue
     let writeSets: WriteSets
     let executor: Executor
-    let responder: Responder
+    private let mirror: Mirror
+    private let lockSteps: LockSteps
+    private let voter: Voter
+    private let participant: Participant
     let provisional: ProvisionalResponder
     let earlyAnswers: EarlyAnswers
 
     init(
-        _ replicator: Replicator, _ admission: Admission, _ memory: MemoryLimits, _ writeSets: WriteSets, _ executor: Executor,
-        _ responder: Responder, _ provisional: ProvisionalResponder, _ earlyAnswers: EarlyAnswers
+        _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ keyEvents: KeyEvents, _ clearance: Clearance, _ waitingRequests: WaitingRequests, _ memory: MemoryLimits,
+        _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets, _ executor: Executor, _ mirror: Mirror,
+        _ lockSteps: LockSteps, _ voter: Voter, _ participant: Participant, _ provisional: ProvisionalResponder,
+        _ earlyAnswers: EarlyAnswers
     ) {
-        self.admission = admission
-        self.memory = memory
-        self.writeSets = writeSets
-        self.executor = executor
-        self.responder = responder
-        self.provisional = provisional
-        self.earlyAnswers = earlyAnswers
-        super.init(replicator)
+        (self.replicator, self.runState, self.responder, self.cold) = (replicator, runState, responder, cold)
+        (self.keyspace, self.keyEvents, self.clearance, self.waitingRequests) = (keyspace, keyEvents, clearance, waitingRequests)
+        (self.memory, self.longCommandQueue, self.writeSets, self.executor) = (memory, longCommandQueue, writeSets, executor)
+        (self.mirror, self.lockSteps, self.voter, self.participant) = (mirror, lockSteps, voter, participant)
+        (self.provisional, self.earlyAnswers) = (provisional, earlyAnswers)
     }
 
     func write(
@@ -35,7 +47,7 @@ package final class WritePath: ServingPart {
     ) {
         if let known = replica.findRequest(request.request), !has(.applyTwice) {
             let answer = answer(of: known, key: request.key, in: request.slot)
-            if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
+            if integrity.stopIfCorrupt(replica) { return waitingRequests.hold(request, from: origin, replica) }
             return wait(known.version, known.timestamp, answer, request, from: origin, replica, leadership)
         }
         if let refusal = refusal(of: request, from: origin, replica) {
@@ -52,13 +64,13 @@ package final class WritePath: ServingPart {
         guard failure == nil else {
             return responder.respond(.outcome(.unavailable(responder.failureReason)), to: request.number, at: origin)
         }
-        guard !executor.isAwaiting else { return }
-        if integrity.stopIfCorrupt(replica) { return admission.hold(request, from: origin, replica) }
+        guard !runState.isAwaiting else { return }
+        if integrity.stopIfCorrupt(replica) { return waitingRequests.hold(request, from: origin, replica) }
         if case .refused(let fault) = answer, case .crossSlot(.bundle) = request.operation {
             return responder.respond(.outcome(.refused(fault)), to: request.number, at: origin)
         }
-        if executor.overrun != nil, longCommands.hasOverrun(request), case .refused = answer {
-            return longCommands.begin(request, from: origin, replica)
+        if runState.overrun != nil, longCommandQueue.hasOverrun(request), case .refused = answer {
+            return longCommandQueue.begin(request, hasScanned: writeSets.view.hasScanned, from: origin, replica)
         }
         if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
@@ -96,7 +108,7 @@ package final class WritePath: ServingPart {
             return executor.makeEntry(running: procedure, for: request, version, replica)
         }
         if case .crossSlot(.bundle(let step)) = request.operation {
-            return service.voter.makeEntry(for: step, request, from: origin, version, replica)
+            return voter.makeEntry(for: step, request, from: origin, version, replica)
         }
         if case .batch(let items) = request.operation { return makeEntry(running: items, for: request, version, replica) }
         let computation: Computation = compute(
@@ -119,7 +131,7 @@ package final class WritePath: ServingPart {
         }
         let view: ProcedureView = writeSets.begin(version, in: request.slot, of: replica)
         defer { view.draft.end() }
-        view.batch.runner = executor.runner
+        view.batch.runner = runState.runner
         let answer: WriteAnswer = view.batch.run(items)
         writeSets.finish(of: replica)
         return (LogEntry(view.draft, request: request.request, key: request.key, answer: BriefAnswer(answer.remembered)), answer)
@@ -134,12 +146,12 @@ package final class WritePath: ServingPart {
     {
         switch operation {
         case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
-        case .mirror(let write): return service.mirror.compute(write, in: slot, version, replica)
-        case .lock(let step): return slotLocks.compute(step, in: slot, version, replica)
+        case .mirror(let write): return mirror.compute(write, in: slot, version, replica)
+        case .lock(let step): return lockSteps.compute(step, in: slot, version, replica)
         default:
             let view = writeSets.begin(version, in: slot, of: replica)
             defer { view.draft.end() }
-            view.batch.runner = executor.runner
+            view.batch.runner = runState.runner
             let computation = view.batch.compute(operation, key: key)
             return writeSets.finish(of: replica)
                 ? Computation(change: view.draft.change, answer: computation.answer) : computation
@@ -157,7 +169,7 @@ package final class WritePath: ServingPart {
         if case .crossSlot(let step) = request.operation, participant.isStale(step, in: request.slot, replica) {
             return .refused(.interrupted)
         }
-        if let refusal = service.mirror.refusal(of: request, replica) { return refusal }
+        if let refusal = mirror.refusal(of: request, replica) { return refusal }
         if let reason = memory.shortage(in: replica, for: request.operation) { return .full(reason) }
         if let reason = memory.refusal(of: request.operation, key: request.key, in: request.slot) {
             return .full(reason)

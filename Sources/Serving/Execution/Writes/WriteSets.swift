@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -7,11 +8,46 @@ import TorcWire
 
 /// Owns the node's one `Draft`, in which commands are computed. It fills the draft from the log and the table, and completes it with
 /// timers, garbage and flush markers.
-package final class WriteSets: ServingPart {
+package final class WriteSets: ReplicatorAccess {
     /// Slots that have had blocked clients, or have made pages, which no tally counts while they are pending.
     private(set) var watched: SlotSet = SlotSet()
+
+    package let replicator: Replicator
+    /// Stored, since reading it from the replicator costs each write a retain and a release.
+    let store: any Store
+    private let config: ServingConfiguration
+    private let snapshots: Snapshots
+    private let cold: ColdReads
+    let keyspace: Keyspace
+    private let watchHistory: WatchHistory
+    private let keyEvents: KeyEvents
+    let blockedClients: BlockedClients
+    private let collector: GarbageCollector
+    private let flushMarkers: FlushMarkers
+    let memory: MemoryLimits
+    private let viewSources: ViewSources
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ snapshots: Snapshots, _ cold: ColdReads, _ keyspace: Keyspace,
+        _ watchHistory: WatchHistory, _ keyEvents: KeyEvents, _ blockedClients: BlockedClients, _ collector: GarbageCollector,
+        _ flushMarkers: FlushMarkers, _ memory: MemoryLimits, _ viewSources: ViewSources
+    ) {
+        (self.replicator, self.config, self.snapshots, self.cold, self.keyspace) = (replicator, config, snapshots, cold, keyspace)
+        (self.watchHistory, self.keyEvents, self.blockedClients, store) = (
+            watchHistory, keyEvents, blockedClients, replicator.store
+        )
+        (self.collector, self.flushMarkers, self.memory, self.viewSources) = (collector, flushMarkers, memory, viewSources)
+    }
+
     /// The view in use: the node's own, or during a slice that of a long command.
-    private(set) lazy var view = ProcedureView(at: service)
+    private(set) lazy var view: ProcedureView = {
+        let view: ProcedureView = makeView(behind: nil)
+        cold.attemptedDraft = view.draft
+        return view
+    }()
+
+    /// - Parameter gate: a long command's write set reads through it.
+    func makeView(behind gate: Gate?) -> ProcedureView { ProcedureView(of: self, viewSources, behind: gate) }
 
     /// - Parameters:
     ///   - slot: the one that routed the request.
@@ -22,11 +58,11 @@ package final class WriteSets: ServingPart {
         view.draft.setSlots(replica.slots, spansRing: replica.spansRing)
         (view.batch.bytes, view.isOfCopy, view.mayLeaveReplyUnlogged, view.hasEnteredOthers) = (0, isOfCopy, false, false)
         view.draft.notesAccesses = memory.notesAccesses
-        view.draft.plainStringBytesMax = service.settings.plainStringBytesMax
+        view.draft.plainStringBytesMax = config.settings.plainStringBytesMax
         (view.snapshot, view.hasScanned) = (nil, false)
         view.verifiesEntries = !isOfCopy && integrity.verifiesData(of: replica)
         if keyspace.mayBeFlushing(slot) {
-            for case let database? in [.zero, Database(in: slot)] { noteFlush(of: database, in: view) }
+            for case let database? in [.zero, Database(in: slot)] { viewSources.noteFlush(of: database, in: view) }
         }
         return view
     }
@@ -40,15 +76,7 @@ package final class WriteSets: ServingPart {
 
     /// For a draft that is appended in this turn, so that the records that it has read are still the latest.
     @inline(__always)
-    func allowPatches() { view.draft.patchBytesMin = service.settings.patchBytesMin }
-
-    /// Tells the view's draft which keys of the database a stored marker hides.
-    func noteFlush(of database: Database, in view: ProcedureView) {
-        let slot: Slot = view.draft.slot
-        let marker: FlushMarker? =
-            view.isOfCopy ? keyspace.committedFlush(of: database, in: slot) : keyspace.verifiedFlush(of: database, in: slot)
-        if let marker { view.draft.noteStoredFlush(of: database, at: marker.version) }
-    }
+    func allowPatches() { view.draft.patchBytesMin = config.settings.patchBytesMin }
 
     /// Effects that were computed elsewhere may change databases that the draft has not entered. Their markers must count that too.
     private func noteFlushesOfChangedDatabases() {
@@ -58,7 +86,9 @@ package final class WriteSets: ServingPart {
                 databases.append(database)
             }
         }
-        for database in databases where view.draft.flushVersion(of: database) == .zero { noteFlush(of: database, in: view) }
+        for database in databases where view.draft.flushVersion(of: database) == .zero {
+            viewSources.noteFlush(of: database, in: view)
+        }
     }
 
     /// Fills in the record as it is after all writes in the log.
@@ -98,7 +128,9 @@ package final class WriteSets: ServingPart {
     func finish(of replica: Replica, findsGarbage: Bool = true) -> Bool {
         let draft = view.draft
         if !keyspace.flushing.isEmpty, !has(.overlookFlushesOfOtherSlots) { noteFlushesOfChangedDatabases() }
-        guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica) else { return false }
+        guard !cold.isAttempting || cold.completeAttempt(of: draft, in: replica, mustSeeHeads: mustSeeHeads(replica)) else {
+            return false
+        }
         keyEvents.note(draft.events, draft.version, in: replica)
         if blockedClients.areAny {
             draft.forEachChanged { if blockedClients.areAny(in: $0.slot) { blockedClients.noteChange(of: $0.name, in: $0.slot) } }
@@ -112,10 +144,10 @@ package final class WriteSets: ServingPart {
             draft.forEachChanged { watched.insert($0.slot) }
         }
         let changesMarker: Bool =
-            draft.hasFlushes && draft.databasesUnderFlush.count { keyspace.updateFlushMarker(of: $0, in: draft, replica) } > 0
+            draft.hasFlushes && draft.databasesUnderFlush.count { flushMarkers.updateFlushMarker(of: $0, in: draft, replica) } > 0
         guard mustSeeHeads(replica) else { return changesMarker }
-        if !executor.snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
-            executor.snapshots.keepPages(changedBy: draft, before: keyspace.latestEntry)
+        if !snapshots.isEmpty, !has(.readPiecesAsTheyCome) {
+            snapshots.keepPages(changedBy: draft, before: keyspace.latestEntry)
         }
         guard findsGarbage else { return changesMarker }
         let changesTimers: Bool = draft.updateTimers()
@@ -133,4 +165,12 @@ package final class WriteSets: ServingPart {
 
     /// From now on, writes in the slot read what they replace.
     func watchHeads(in slot: Slot) { watched.insert(slot) }
+
+    /// Completes a write set that the leader has computed for itself, and appends it unless it has read a corrupt entry.
+    func propose(_ draft: Draft, in replica: Replica) {
+        finish(of: replica)
+        let (change, slot): (LogEntry.Change, Slot) = (draft.change, draft.slot)
+        draft.end()
+        if failure == nil, !integrity.stopIfCorrupt(replica) { replicator.propose(change, in: slot) }
+    }
 }

@@ -1,10 +1,11 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
 /// Runs a shard's part of a bundle, behind all writes in the log. It changes and locks nothing.
-final class PartRunner: ServingPart {
+final class PartRunner: ReplicatorAccess {
     struct Result {
         let replies: [UInt8]
         let intent: Vote.Intent
@@ -18,15 +19,37 @@ final class PartRunner: ServingPart {
     private static let changedBytesMax: Int = 4 << 20
     private static let commandsPerClockRead: Int = 256
 
+    let replicator: Replicator
+    private let lockTable: LockTable
+    private let runState: RunState
+    private let cold: ColdReads
+    private let clearance: Clearance
+    private let evictor: Evictor
+    private let memory: MemoryLimits
+    private let reservations: Reservations
+    private let keyLocks: KeyLocks
+    private let writeSets: WriteSets
+    private let executor: Executor
+
+    init(
+        _ replicator: Replicator, _ lockTable: LockTable, _ runState: RunState, _ cold: ColdReads, _ clearance: Clearance,
+        _ evictor: Evictor, _ memory: MemoryLimits, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets,
+        _ executor: Executor
+    ) {
+        (self.replicator, self.lockTable, self.runState, self.cold) = (replicator, lockTable, runState, cold)
+        (self.clearance, self.evictor, self.memory, self.reservations) = (clearance, evictor, memory, reservations)
+        (self.keyLocks, self.writeSets, self.executor) = (keyLocks, writeSets, executor)
+    }
+
     /// - Returns: nil if the commands need the general route.
     func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
         if let scope = part.flush { return lockAll(for: scope, replica) }
-        guard let runner = executor.runner, !isWrite || hasRoom(replica) else { return nil }
+        guard let runner = runState.runner, !isWrite || hasRoom(replica) else { return nil }
         let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
         let draft: Draft = view.draft
         defer {
             draft.end()
-            executor.clearOverrun()
+            runState.clearOverrun()
         }
         if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
         var intent: Vote.Intent = Vote.Intent()
@@ -73,7 +96,7 @@ final class PartRunner: ServingPart {
     }
 
     private func hasRoom(_ replica: Replica) -> Bool {
-        admission.takesData(replica) && !(memory.isAnyDatabaseFull && evictor.isFull(.zero))
+        clearance.takesData(replica) && !(memory.isAnyDatabaseFull && evictor.isFull(.zero))
             && executor.hasRoomForReplies(replica)
     }
 
@@ -101,7 +124,7 @@ final class PartRunner: ServingPart {
             if slots.last != item.slot { slots.append(item.slot) }
             let readsClock: Bool = item.command.script != nil || count.isMultiple(of: Self.commandsPerClockRead)
             return replies.bytes.count <= Self.replyBytesMax && draft.changedBytes <= Self.changedBytesMax
-                && !(readsClock && executor.isTurnLong())
+                && !(readsClock && runState.isTurnLong())
         }
         guard isWhole, count > 0 else { return nil }
         guard lookups > 0 else { return replies }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 
@@ -6,7 +7,7 @@ import TorcReplication
 ///
 /// Invariant: every stored vote of a serving shard has a row here, and a prepared one has its keys locked. A row ends with the leadership,
 /// and the next leader rebuilds it from the vote.
-package final class VoteTable: ServingPart {
+package final class VoteTable: ReplicatorAccess {
     /// A transaction whose coordinator has left its votes behind.
     package struct Abandoned {
         package let attempt: RequestID
@@ -45,6 +46,20 @@ package final class VoteTable: ServingPart {
     private static let committedLifetime: Duration = .seconds(1)
 
     private var rows: [Vote.ID: Row] = [:]
+
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let lockTable: LockTable
+    private let keyspace: Keyspace
+    private let reservations: Reservations
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
+        _ reservations: Reservations
+    ) {
+        (self.replicator, self.config, self.lockTable, self.keyspace) = (replicator, config, lockTable, keyspace)
+        self.reservations = reservations
+    }
 
     package var isEmpty: Bool { rows.isEmpty }
 
@@ -106,7 +121,7 @@ package final class VoteTable: ServingPart {
     func restore(in slot: Slot, of replica: Replica) {
         var (ids, after): ([Vote.ID], [UInt8]?) = ([], nil)
         repeat {
-            var budget: WalkBudget = WalkBudget(service.settings)
+            var budget: WalkBudget = WalkBudget(entries: config.settings.walkEntriesMax)
             after = keyspace.walk(.space(.votes), after: after, in: slot, &budget) {
                 if let id = Vote.ID(name: $0.key, in: slot) { ids.append(id) }
             }

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -11,11 +12,34 @@ import TorcWire
 ///   prepare it, and that leader remembers the revocation.
 /// - A part that is being prepared waits for no key, so a prepared vote is never part of a deadlock.
 /// - Locks and rows change only if the step's log entry is sure to be appended.
-final class Voter: ServingPart {
-    private lazy var runner: PartRunner = attached(PartRunner(replicator))
+final class Voter: ReplicatorAccess {
     private var revoked: Revocations = Revocations()
 
-    private var votes: VoteTable { service.votes }
+    let replicator: Replicator
+    private let runState: RunState
+    private let responder: Responder
+    private let lockDrain: LockDrain
+    private let cold: ColdReads
+    private let clearance: Clearance
+    private let heldReads: HeldReads
+    private let reservations: Reservations
+    private let votes: VoteTable
+    private let keyLocks: KeyLocks
+    private let writeSets: WriteSets
+    private let executor: Executor
+    private let backupCuts: BackupCuts
+    private let partRunner: PartRunner
+
+    init(
+        _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ lockDrain: LockDrain, _ cold: ColdReads,
+        _ clearance: Clearance, _ heldReads: HeldReads, _ reservations: Reservations, _ votes: VoteTable, _ keyLocks: KeyLocks,
+        _ writeSets: WriteSets, _ executor: Executor, _ backupCuts: BackupCuts, _ partRunner: PartRunner
+    ) {
+        (self.replicator, self.runState, self.responder, self.lockDrain) = (replicator, runState, responder, lockDrain)
+        (self.cold, self.clearance, self.heldReads, self.reservations) = (cold, clearance, heldReads, reservations)
+        (self.votes, self.keyLocks, self.writeSets, self.executor) = (votes, keyLocks, writeSets, executor)
+        (self.backupCuts, self.partRunner) = (backupCuts, partRunner)
+    }
 
     private func revoke(_ id: Vote.ID) {
         revoked.insert(id, now: now)
@@ -45,14 +69,14 @@ final class Voter: ServingPart {
             let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
             guard votes.reserved(id) != nil || has(.skipReadValidation) else { break }
             votes.release(id)
-            return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(0)))
+            return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(0)))
         case .release(let attempt): revoke(Vote.ID(of: attempt, in: request.slot))
         case .inquire(let attempt):
             let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
             let standing: BundleStep.Standing = votes.vote(id).map { $0.intent == nil ? .committed : .prepared } ?? .absent
             guard failure == nil, !integrity.stopIfCorrupt(replica) else { break }
             if standing == .absent { revoke(id) }
-            return readPath.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(standing.rawValue)))
+            return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(standing.rawValue)))
         case .prepare, .commit, .abort, .forget: break
         }
         responder.respond(.outcome(outcome), to: request.number, at: origin)
@@ -62,11 +86,11 @@ final class Voter: ServingPart {
     private func run(_ part: BundleStep.Part, isShared: Bool, in slot: Slot, from origin: Origin, _ replica: Replica) -> Outcome?
     {
         guard isValid(part, in: slot, replica) else { return .refused(.interrupted) }
-        guard let result = runner.run(part, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
+        guard let result = partRunner.run(part, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
             return .refused(.otherSlot)
         }
         guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
-            executor.noteAwaited(.keys(result.conflict ?? Claim(scope: .keys([]), isWrite: !isShared)))
+            runState.noteAwaited(.keys(result.conflict ?? Claim(scope: .keys([]), isWrite: !isShared)))
             return nil
         }
         votes.reserve(result, for: part.owner, as: Vote.ID(of: part.owner.request, in: slot), isShared: isShared, from: origin)
@@ -116,14 +140,14 @@ final class Voter: ServingPart {
     private func prepare(_ part: BundleStep.Part, among participants: [Slot], cut: UInt64, _ write: StepWrite) -> WriteAnswer {
         let (id, replica): (Vote.ID, Replica) = (write.id(of: part.owner.request), write.replica)
         // A vote that cannot be committed would keep the keys of all other participants locked.
-        guard isValid(part, in: id.slot, replica), !admission.isStuck(replica),
+        guard isValid(part, in: id.slot, replica), !clearance.isStuck(replica),
             participants.count == 1 || !backupCuts.hasPassed(cut: cut, replica)
         else { return .refused(.interrupted) }
         var replies: [UInt8]?
         if !part.commands.isEmpty {
             guard participants.count == 1 || cut >= backupCuts.latestCut || has(.ignoreCuts), !lockDrain.isUnderWay(in: replica)
             else { return .refused(.interrupted) }
-            guard let result = runner.run(part, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
+            guard let result = partRunner.run(part, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
                 return .refused(.otherSlot)
             }
             guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
@@ -133,7 +157,7 @@ final class Voter: ServingPart {
             replies = result.replies
         } else if !part.holdings.isEmpty {
             guard part.holdings.allSatisfy({ isHeld($0, in: replica) }) else { return .refused(.interrupted) }
-            let result: PartRunner.Result = runner.adopt(part.holdings, anchor: id.slot, replica)
+            let result: PartRunner.Result = partRunner.adopt(part.holdings, anchor: id.slot, replica)
             votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
         }
         guard let (intent, events) = votes.reserved(id) else { return .refused(.interrupted) }

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcEngine
 import TorcInterface
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
@@ -10,7 +11,7 @@ import TorcWire
 ///
 /// Invariant: a removal enters the log only for a key of a database whose policy allows it, judged by what the key holds after all
 /// writes before it. The pages of a collection become garbage in the same entry.
-final class Evictor: ServingPart {
+final class Evictor: ReplicatorAccess {
     /// Tracks how fast keys are added to a pool at this node.
     private struct Pace {
         /// Excludes the keys that are being evicted.
@@ -35,7 +36,6 @@ final class Evictor: ServingPart {
     /// A report expires after this many rounds.
     private static let reportRounds: Int = 4
 
-    private lazy var sampler: VictimSampler = attached(VictimSampler(replicator))
     private var meter: UsageMeter = UsageMeter()
     private var random: Random = Random(seed: 0)
     private var parameters: Parameters = Parameters()
@@ -57,6 +57,23 @@ final class Evictor: ServingPart {
     private var lastStep: (at: Instant, foundVictims: Bool) = (.zero, true)
     /// The keys evicted since this node started, by database number.
     private(set) var evictedKeys: [UInt64] = Array(repeating: 0, count: Database.count)
+
+    let replicator: Replicator
+    let keyspace: Keyspace
+    let keyQueries: KeyQueries
+    private let keyEvents: KeyEvents
+    private let blockedClients: BlockedClients
+    private let collector: GarbageCollector
+    let upkeep: UpkeepAgenda
+    private let sampler: VictimSampler
+
+    init(
+        _ replicator: Replicator, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ keyEvents: KeyEvents,
+        _ blockedClients: BlockedClients, _ collector: GarbageCollector, _ upkeep: UpkeepAgenda, _ sampler: VictimSampler
+    ) {
+        (self.replicator, self.keyspace, self.keyQueries, self.keyEvents) = (replicator, keyspace, keyQueries, keyEvents)
+        (self.blockedClients, self.collector, self.upkeep, self.sampler) = (blockedClients, collector, upkeep, sampler)
+    }
 
     func onParameters(_ new: Parameters) {
         parameters = new

@@ -1,11 +1,12 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcWire
 
 /// Connects `Evictor` and `AccessTracker` to the turn, and refuses writes in a database that is full.
-package final class MemoryLimits: ServingPart {
+package final class MemoryLimits: ReplicatorAccess {
     /// True if some database has a `maxmemory`.
     private(set) var hasMemoryLimits: Bool = false
     /// True if some database has a `maxmemory` or an eviction policy.
@@ -14,11 +15,23 @@ package final class MemoryLimits: ServingPart {
     package private(set) var isAnyDatabaseFull: Bool = false
     private var lookups: LookupCounts = LookupCounts()
 
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    private let cold: ColdReads
+    private let accesses: AccessTracker
+    private let evictor: Evictor
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ cold: ColdReads, _ accesses: AccessTracker, _ evictor: Evictor
+    ) {
+        (self.replicator, self.config, self.cold, self.accesses, self.evictor) = (replicator, config, cold, accesses, evictor)
+    }
+
     func onParametersChanged() {
-        evictor.onParameters(service.parameters)
-        accesses.onParameters(service.parameters)
+        evictor.onParameters(config.parameters)
+        accesses.onParameters(config.parameters)
         hasMemoryLimits = evictor.hasPools && !replicator.isGateway
-        notesAccesses = (0...UInt8.max).contains { service.parameters.tracksAccesses(in: Database(number: $0)) }
+        notesAccesses = (0...UInt8.max).contains { config.parameters.tracksAccesses(in: Database(number: $0)) }
         isAnyDatabaseFull = false
         if hasMemoryLimits { review() }
     }
@@ -66,7 +79,7 @@ package final class MemoryLimits: ServingPart {
 
     @inline(never)
     func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
-        guard let database = Database(of: name, in: slot), service.parameters.tracksAccesses(in: database) else { return }
+        guard let database = Database(of: name, in: slot), config.parameters.tracksAccesses(in: database) else { return }
         accesses.noteAccess(to: name, in: slot, writtenAt: writtenAt)
     }
 

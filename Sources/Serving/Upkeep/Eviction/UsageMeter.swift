@@ -59,7 +59,7 @@ struct UsageMeter {
     }
 
     /// The databases that have keys in the slots that this node leads.
-    mutating func measure(_ host: ServingPart) -> [DatabaseUsage] {
+    mutating func measure(_ host: Evictor) -> [DatabaseUsage] {
         pending.removeAll { $0.version <= $0.replica.log.commit || $0.version.epoch != $0.replica.epoch }
         if !garbageBytes.isEmpty { garbageBytes = garbageBytes.filter { host.replicator.tally(of: $0.key).spaces.garbage > 0 } }
         let census: SlotCensus = host.census
@@ -67,7 +67,7 @@ struct UsageMeter {
         var zero: DatabaseUsage = DatabaseUsage(
             database: .zero, keys: census.counts.keysLed, bytes: census.counts.bytesLed.less(garbage))
         var all: [DatabaseUsage] = []
-        for (database, slot) in Self.oneSlotDatabases where host.service.expirer.needingUpkeep.contains(slot) {
+        for (database, slot) in Self.oneSlotDatabases where host.upkeep.needingUpkeep.contains(slot) {
             let tally: Tally = host.replicator.tally(of: slot)
             guard host.replica(slot).leadership != nil, case let keys = UInt64(tally.spaces.keys), keys > 0 else { continue }
             let bytes: UInt64 = tally.bytes.less(garbageBytes[slot] ?? 0).less(neighborBytes(by: tally, host))
@@ -86,7 +86,7 @@ struct UsageMeter {
         return all
     }
 
-    private mutating func neighborBytes(by tally: Tally, _ host: ServingPart) -> UInt64 {
+    private mutating func neighborBytes(by tally: Tally, _ host: Evictor) -> UInt64 {
         let (slot, count): (Slot, UInt64) = (tally.slot, tally.keysOfZero)
         guard count > 0 else { return 0 }
         if let known = neighbors[slot], host.now.since(known.measuredAt) < Self.neighborSampleAge {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -10,7 +11,7 @@ import TorcStore
 /// short runs from a few cursors that cycle through it. If few keys have a TTL, the store's expiry index finds them.
 ///
 /// Invariant: a returned key has no pending write, so the table holds its latest value.
-final class VictimSampler: ServingPart {
+final class VictimSampler: ReplicatorAccess {
     private struct Cursors {
         var names: [[UInt8]?] = []
         var next: Int = 0
@@ -48,6 +49,21 @@ final class VictimSampler: ServingPart {
     /// Keys below this version are flushed. Their `FlushMarker` counts them, so only the flush collector removes them.
     private var flushVersion: Version = .zero
 
+    let replicator: Replicator
+    private let cold: ColdReads
+    private let keyspace: Keyspace
+    private let keyQueries: KeyQueries
+    private let clearance: Clearance
+    private let accesses: AccessTracker
+
+    init(
+        _ replicator: Replicator, _ cold: ColdReads, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ clearance: Clearance,
+        _ accesses: AccessTracker
+    ) {
+        (self.replicator, self.cold, self.keyspace, self.keyQueries) = (replicator, cold, keyspace, keyQueries)
+        (self.clearance, self.accesses) = (clearance, accesses)
+    }
+
     func beginStep() { (diskWork, wasHindered) = (0, false) }
 
     /// Up to `count` victims, the best first, each the best of about `samples` keys. A sample that was read in order may lie within a group of
@@ -82,7 +98,7 @@ final class VictimSampler: ServingPart {
             let before: Int = found.count
             flushVersion = keyspace.verifiedFlush(of: database, in: slot)?.version ?? .zero
             if flushVersion != .zero { wasHindered = true }
-            if admission.admitsEviction(of: database, in: slot) { draw(from: slot) } else { wasHindered = true }
+            if clearance.admitsEviction(of: database, in: slot) { draw(from: slot) } else { wasHindered = true }
             if found.count == before { failuresLeft -= 1 }
             if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
         }

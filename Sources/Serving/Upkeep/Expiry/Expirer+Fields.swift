@@ -14,7 +14,7 @@ extension Expirer {
 
     func expireFields(timer: [UInt8], in slot: Slot, budget: Int) -> Int {
         let (replica, owner): (Replica, [UInt8]) = (replica(slot), FieldTimer.owner(of: timer, in: slot))
-        guard admission.admitsUpkeep(of: Database(of: owner, in: slot) ?? .zero, in: slot), replicator.hasRoom(replica),
+        guard clearance.admitsUpkeep(of: Database(of: owner, in: slot) ?? .zero, in: slot), replicator.hasRoom(replica),
             let version = replica.nextVersion
         else { return 0 }
         let factor: Int = replicator.isBeyondMemory ? Self.coldCostFactor : 1
@@ -22,10 +22,10 @@ extension Expirer {
         let hash: DraftEntry = draft.entry(owner, in: slot)
         let removed: Int? =
             hash.fieldExpiry == nil
-            ? 0 : executor.runner?.removeExpiredFields(of: hash, in: draft, countMax: max(budget / factor, 1))
+            ? 0 : runState.runner?.removeExpiredFields(of: hash, in: draft, countMax: max(budget / factor, 1))
         let retry: Timestamp = Timestamp(milliseconds: wallTime.milliseconds &+ Self.retryMilliseconds)
         draft.setTimer(of: hash, to: removed == nil ? retry : hash.fieldExpiry)
-        propose(draft, in: replica)
+        writeSets.propose(draft, in: replica)
         return (Self.costOfHash + (removed ?? 0)) * factor
     }
 }

@@ -1,3 +1,4 @@
+import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -15,7 +16,7 @@ import TorcStore
 /// Cold entries take two ticks: the store fetches them in one, and they are removed in the next, before they can leave memory again.
 ///
 /// When a `FieldTimer` expires, the expired fields of its hash are removed, about `fieldsMax` in one tick.
-package final class Expirer: ServingPart {
+package final class Expirer: ReplicatorAccess {
     /// At 20 ticks a second, this visits every slot once a second.
     private static let slotsPerTick: Int = Slot.count / 20 + 1
     /// The limits of one tick.
@@ -41,11 +42,32 @@ package final class Expirer: ServingPart {
     private var fieldsLeft: Int = 0
     /// The entries that this node has removed since it started.
     package private(set) var expiredKeys: UInt64 = 0
-    /// The slots whose tally `needsUpkeep`.
-    private(set) var needingUpkeep: SlotSet = SlotSet()
+
+    package let replicator: Replicator
+    private let config: ServingConfiguration
+    let runState: RunState
+    private let keyspace: Keyspace
+    private let keyEvents: KeyEvents
+    private let blockedClients: BlockedClients
+    let clearance: Clearance
+    private let collector: GarbageCollector
+    private let flushCollector: FlushCollector
+    private let upkeep: UpkeepAgenda
+    private let slotLocks: SlotLocks
+    let writeSets: WriteSets
+
+    init(
+        _ replicator: Replicator, _ config: ServingConfiguration, _ runState: RunState, _ keyspace: Keyspace,
+        _ keyEvents: KeyEvents, _ blockedClients: BlockedClients, _ clearance: Clearance, _ collector: GarbageCollector,
+        _ flushCollector: FlushCollector, _ upkeep: UpkeepAgenda, _ slotLocks: SlotLocks, _ writeSets: WriteSets
+    ) {
+        (self.replicator, self.config, self.runState, self.keyspace) = (replicator, config, runState, keyspace)
+        (self.keyEvents, self.blockedClients, self.clearance, self.collector) = (keyEvents, blockedClients, clearance, collector)
+        (self.flushCollector, self.upkeep, self.slotLocks, self.writeSets) = (flushCollector, upkeep, slotLocks, writeSets)
+    }
 
     func setNeedsUpkeep(_ isNeeded: Bool, in slot: Slot) {
-        if isNeeded { needingUpkeep.insert(slot) } else { needingUpkeep.remove(slot) }
+        if isNeeded { upkeep.needingUpkeep.insert(slot) } else { upkeep.needingUpkeep.remove(slot) }
     }
 
     /// True if no expired entry waits, and none expires in an urgent slot within `span`.
@@ -62,7 +84,7 @@ package final class Expirer: ServingPart {
         let time: Timestamp = wallTime
         // Most slots need nothing, which is seen without fetching their replicas from memory.
         for slot in round.next(Self.slotsPerTick * intervals, of: slots)
-        where census.expiries.mayHaveExpired(slot, at: time) || needingUpkeep.contains(slot) || urgent.contains(slot) {
+        where census.expiries.mayHaveExpired(slot, at: time) || upkeep.needingUpkeep.contains(slot) || urgent.contains(slot) {
             noteUrgency(in: slot)
             collector.notice(slot)
             slotLocks.noticeLock(in: slot)
@@ -123,9 +145,9 @@ package final class Expirer: ServingPart {
 
     /// Whether either of the slot's databases is free. A standby leaves expiry to its source, which may yet extend a TTL.
     private func admitsExpiry(in slot: Slot) -> Bool {
-        guard !admission.isStandby else { return false }
-        return admission.admitsUpkeep(of: .zero, in: slot)
-            || Database(in: slot).map { admission.admitsUpkeep(of: $0, in: slot) } == true
+        guard !config.isStandby else { return false }
+        return clearance.admitsUpkeep(of: .zero, in: slot)
+            || Database(in: slot).map { clearance.admitsUpkeep(of: $0, in: slot) } == true
     }
 
     private func noticeExpired(in slot: Slot) {
@@ -153,7 +175,7 @@ package final class Expirer: ServingPart {
 
     private func remove(_ expiry: Expiry, in slot: Slot) {
         if let database = Database(of: expiry.key, in: slot),
-            !admission.admitsEviction(of: database, in: slot)
+            !clearance.admitsEviction(of: database, in: slot)
         {
             return
         }

@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcModel
 import TorcReplication
 

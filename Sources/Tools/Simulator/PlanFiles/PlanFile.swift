@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcModel
 
 /// A plan as text. Unlike a seed, it stays the same when the generator changes.

@@ -1,3 +1,4 @@
+import TorcDefects
 import TorcEngine
 import TorcModel
 import TorcReplication

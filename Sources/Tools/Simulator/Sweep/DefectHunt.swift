@@ -1,5 +1,6 @@
 import Dispatch
 import Synchronization
+import TorcDefects
 import TorcModel
 
 /// The search for a world in which a defect breaks a law. It begins with the seed that found the defect last, so it takes one run until

@@ -1,4 +1,5 @@
 import TorcCluster
+import TorcInterface
 import TorcModel
 
 /// Requests that a client sent to one node without waiting for answers: appends and reads of one list, by turns. Lists

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCluster
 import TorcCoordination
+import TorcDefects
 import TorcFeed
 import TorcModel
 

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcCoordination
+import TorcInterface
 import TorcModel
 import TorcRedis
 

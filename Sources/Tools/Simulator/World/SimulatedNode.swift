@@ -191,7 +191,7 @@ package final class SimulatedNode {
         let process = RingNode(
             settings, store: disk, host: self, replies: self, ring: disk.ring, incarnation: disk.incarnation,
             seed: draws.next(), origin: draws.next() | 1, now: clock.monotonic(world.now))
-        process.service.executor.runner = makeRunner()
+        process.service.runState.runner = makeRunner()
         process.coordinator.provisional.onRelease = { [unowned self] in world.checks.noteRelease(through: $0) }
         process.coordinator.onShapeChange = { [unowned self, unowned process] in
             if !process.service.isOneShard { splitAt = world.now }

@@ -140,7 +140,7 @@ final class ShortageTests: XCTestCase {
             let isWithout = !members.contains(full.settings.member)
             taken += isWithout ? 1 : 0
             let replicator = try XCTUnwrap(primary.node).replicator
-            XCTAssertEqual(primary.node?.service.admission.takesData(replicator.replica(Slot(key: key))), isWithout)
+            XCTAssertEqual(primary.node?.service.clearance.takesData(replicator.replica(Slot(key: key))), isWithout)
             XCTAssertEqual(primary.writeTogether([(key, [2])], token: 90_000 + UInt64(taken)), isWithout ? 1 : 0)
             XCTAssertEqual(isWritten(set(hosts[0], key)), isWithout)
         }

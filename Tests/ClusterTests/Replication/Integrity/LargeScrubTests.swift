@@ -31,7 +31,7 @@ final class LargeScrubTests: XCTestCase {
     private func hurry(_ member: TestHost) throws -> Replica {
         let replicator = try XCTUnwrap(member.node?.replicator)
         let replica = replicator.replica(slot)
-        nodes.turn(member) { _ in replicator.scrubber.prioritize(replica) }
+        nodes.turn(member) { _ in replicator.integrity.requestScrub(of: replica) }
         return replica
     }
 
@@ -144,7 +144,7 @@ final class LargeScrubTests: XCTestCase {
         let replicator = try XCTUnwrap(ring[0].node?.replicator)
         let replica = replicator.replica(slot)
         let before = replica.tally
-        nodes.turn(ring[0]) { _ in replicator.scrubber.prioritize(replica) }
+        nodes.turn(ring[0]) { _ in replicator.integrity.requestScrub(of: replica) }
         XCTAssertTrue(nodes.run(until: { replica.tally != before }))
         write([1], key, at: ring[0])
         XCTAssertEqual(replica.tally, replicator.integrity.counted(replica))

@@ -25,14 +25,14 @@ final class HeldKeysTests: XCTestCase {
             if areCommandsLong { time += 2_000 }
             return time
         }
-        ring.leader.node?.service.executor.runner = runner
+        ring.leader.node?.service.runState.runner = runner
     }
 
     @discardableResult
     private func zero(_ text: String) -> String { ring.run(text, in: .zero) }
 
     private var replica: Replica { ring.leader.node!.replicator.replica(source) }
-    private var command: LongCommand? { ring.leader.node?.service.longCommands.commands.first }
+    private var command: LongCommand? { ring.leader.node?.service.lockTable.longCommands.first }
 
     /// Sends from a follower, so that the leader's own clients do not queue behind it.
     private func begin(_ text: String = "rename {db1}list {db2}list", until isReached: (LongCommand) -> Bool) -> () -> Outcome? {

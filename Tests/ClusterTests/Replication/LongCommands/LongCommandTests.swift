@@ -39,7 +39,7 @@ final class LongCommandTests: XCTestCase {
                 time += 2_000
                 return time
             }
-            host.node?.service.executor.runner = runner
+            host.node?.service.runState.runner = runner
         }
         hosts = nodes.hosts.sorted { replica($0)?.leadership != nil && replica($1)?.leadership == nil }
     }
@@ -163,7 +163,7 @@ final class LongCommandTests: XCTestCase {
         let long = script(fill(100))
         XCTAssertTrue(nodes.run(until: { replica(hosts[1])?.tally.spaces.keys ?? 0 > 0 }))
         XCTAssertLessThan(replica(hosts[1])?.tally.spaces.keys ?? 100, 100)
-        XCTAssertEqual(hosts[1].node?.service.admission.mayShow(slot), false)
+        XCTAssertEqual(hosts[1].node?.service.clearance.mayShow(slot), false)
         nodes.kill(hosts[0])
         XCTAssertEqual(reply(long), "1")
         XCTAssertEqual(keyCount(), ":100")

@@ -257,7 +257,7 @@ final class ProcedureTests: XCTestCase {
             hosts[1].hasLaterCommands = hasLaterCommands
             nodes.intercept = { [leader = hosts[0]] message in
                 guard case .request = message else { return false }
-                return leader.node?.service.executor.snapshots.isEmpty == false
+                return leader.node?.service.snapshots.isEmpty == false
             }
             submit(commands("lrange list 0 -1", isWrite: false), at: hosts[1])
             nodes.run(for: .milliseconds(20))
@@ -397,18 +397,18 @@ final class ProcedureTests: XCTestCase {
     }
 
     func test_script_inALongTurn_waitsForAnother() {
-        hosts[0].node?.service.executor.isTurnLong = { true }
+        hosts[0].node?.service.runState.isTurnLong = { true }
         submit(script("return redis.call('incr', 'n')"), at: hosts[1])
         nodes.run(for: .milliseconds(300))
         XCTAssertNil(hosts[1].answers[token])
-        hosts[0].node?.service.executor.isTurnLong = { false }
+        hosts[0].node?.service.runState.isTurnLong = { false }
         XCTAssertEqual(reply(), ":1")
     }
 
     func test_script_heldWhileItsOwnNodeStalls_isRunAfterwards() {
-        hosts[0].node?.service.executor.isTurnLong = { true }
+        hosts[0].node?.service.runState.isTurnLong = { true }
         submit(script("return redis.call('incr', 'n')"), at: hosts[0])
-        hosts[0].node?.service.executor.isTurnLong = { false }
+        hosts[0].node?.service.runState.isTurnLong = { false }
         nodes.stall(for: .seconds(2), thenTick: hosts[0])
         XCTAssertNil(hosts[0].answers[token])
         XCTAssertEqual(replica(hosts[0])?.log.pendingCount, 1)

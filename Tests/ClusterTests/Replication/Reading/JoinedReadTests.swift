@@ -56,7 +56,7 @@ final class JoinedReadTests: XCTestCase {
         makeRing(length: Self.long)
         let (before, after) = (ring.commands("append k a"), ring.commands("append k b"))
         let answers = ring.send(before, .get, after, .get, key: key, to: ring.followers[0])
-        XCTAssertTrue(ring.nodes.run(until: { ring.leader.node?.service.longCommands.commands.first?.isRunning == true }))
+        XCTAssertTrue(ring.nodes.run(until: { ring.leader.node?.service.lockTable.longCommands.first?.isRunning == true }))
         XCTAssertEqual([1, 3].map { summary(ring.wait(for: answers[$0])) }, ["4200001 xa", "4200002 xab"])
         XCTAssertEqual(summary(ring.ask(.get, key: key, at: .one, to: ring.followers[0])), "4200002 xab")
     }

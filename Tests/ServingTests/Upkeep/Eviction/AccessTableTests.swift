@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import XCTest
 
+@testable import TorcKeyspace
 @testable import TorcServing
 
 final class AccessTableTests: XCTestCase {

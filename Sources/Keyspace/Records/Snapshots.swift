@@ -7,15 +7,15 @@ import TorcReplication
 ///
 /// Invariant: a snapshot shows the collection as it was at that moment, or it is dropped. It is dropped when the epoch ends, since it
 /// would miss another leader's writes, and when nobody reads it. If there are too many or they are too large, the oldest go first.
-final class Snapshots {
-    final class Snapshot {
+package final class Snapshots {
+    package final class Snapshot {
         fileprivate let number: UInt64
         fileprivate let slot: Slot
         fileprivate let epoch: Epoch
         fileprivate let id: CollectionID?
         fileprivate var usedAt: Instant
         fileprivate var bytes = 0
-        fileprivate(set) var entries: [[UInt8]: Entry?] = [:]
+        package fileprivate(set) var entries: [[UInt8]: Entry?] = [:]
 
         fileprivate init(_ number: UInt64, of id: CollectionID?, in slot: Slot, epoch: Epoch, now: Instant) {
             (self.number, self.id, self.slot, self.epoch, usedAt) = (number, id, slot, epoch, now)
@@ -27,31 +27,33 @@ final class Snapshots {
 
     private var all: [Snapshot] = []
 
-    var isEmpty: Bool { all.isEmpty }
+    package init() {}
 
-    func add(_ number: UInt64, of head: Entry, named name: [UInt8], in slot: Slot, _ replica: Replica, now: Instant) {
+    package var isEmpty: Bool { all.isEmpty }
+
+    package func add(_ number: UInt64, of head: Entry, named name: [UInt8], in slot: Slot, _ replica: Replica, now: Instant) {
         let snapshot = Snapshot(number, of: head.content.head?.id, in: slot, epoch: replica.epoch, now: now)
         snapshot.entries[name] = Entry(head.content, version: head.version, timestamp: head.timestamp, expiry: nil)
         if all.count == Self.countMax { all.removeFirst() }
         all.append(snapshot)
     }
 
-    func use(_ number: UInt64, of replica: Replica, now: Instant) -> Snapshot? {
+    package func use(_ number: UInt64, of replica: Replica, now: Instant) -> Snapshot? {
         let snapshot = all.first { $0.number == number && replica.holds($0.slot) && $0.epoch == replica.epoch }
         snapshot?.usedAt = now
         return snapshot
     }
 
     /// Requests for their next pieces are being held.
-    func renew(in replica: Replica, now: Instant) {
+    package func renew(in replica: Replica, now: Instant) {
         for snapshot in all where replica.holds(snapshot.slot) { snapshot.usedAt = now }
     }
 
-    func remove(_ snapshot: Snapshot) { all.removeAll { $0 === snapshot } }
-    func removeUnused(for patience: Duration, now: Instant) { all.removeAll { now.since($0.usedAt) > patience } }
-    func need(_ id: CollectionID, in slot: Slot) -> Bool { all.contains { $0.id == id && $0.slot == slot } }
+    package func remove(_ snapshot: Snapshot) { all.removeAll { $0 === snapshot } }
+    package func removeUnused(for patience: Duration, now: Instant) { all.removeAll { now.since($0.usedAt) > patience } }
+    package func need(_ id: CollectionID, in slot: Slot) -> Bool { all.contains { $0.id == id && $0.slot == slot } }
 
-    func keepPages(changedBy draft: Draft, before: ([UInt8], Slot) -> Entry?) {
+    package func keepPages(changedBy draft: Draft, before: ([UInt8], Slot) -> Entry?) {
         draft.forEachChanged { page in
             guard Space(of: page.name, in: page.slot) == .pages, let id = CollectionID(ofName: page.name) else { return }
             let name = Array(page.name)

@@ -6,7 +6,7 @@ import TorcReplication
 extension KeyEvents {
     /// The named entry was written or removed. Must not be called from inside a store callback.
     @inline(never)
-    func noteChange(of name: UnsafeRawBufferPointer, by version: Version, in slot: Slot) {
+    package func noteChange(of name: UnsafeRawBufferPointer, by version: Version, in slot: Slot) {
         guard let changes, case let replica = replica(slot), replica.leadership != nil else { return }
         guard let database = Database(of: name, in: slot) else {
             // Later writes only update the marker's counts.
@@ -23,7 +23,7 @@ extension KeyEvents {
     }
 
     @inline(never)
-    func noteChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in slot: Slot) {
+    package func noteChange(of name: [UInt8], from old: Entry?, to new: Entry?, by version: Version, in slot: Slot) {
         // The flush has already invalidated the keys that it hides.
         if new == nil, let old, keyspace.isHiddenInTable(name, old, in: slot) { return }
         name.withUnsafeBytes { noteChange(of: $0, by: new?.version ?? version, in: slot) }
@@ -31,10 +31,10 @@ extension KeyEvents {
 
     /// Reads of an async database show a write before it is committed.
     @inline(never)
-    func noteEarlyChanges(of entry: LogEntry, in replica: Replica) {
+    package func noteEarlyChanges(of entry: LogEntry, in replica: Replica) {
         entry.forEachKey(of: replica.shard) { noteChange(of: $0, by: entry.version, in: $1) }
     }
 
     /// A failover commits and undoes writes while the slot has no leader to report them.
-    func noteChangeOfLeader() { if !has(.keepCachesOverFailovers) { changes?.noteGap() } }
+    package func noteChangeOfLeader() { if !has(.keepCachesOverFailovers) { changes?.noteGap() } }
 }

@@ -6,7 +6,7 @@ import TorcReplication
 ///
 /// Invariant: only the leader that computed a write publishes its events, at most once, in log order, and after the commit. Those of
 /// a parallel commit are published by its coordinator instead.
-package final class KeyEvents: ServingPart {
+package final class KeyEvents: ReplicatorAccess {
     /// The events of a write in the log.
     private struct PendingEvents {
         let replica: Replica
@@ -22,22 +22,30 @@ package final class KeyEvents: ServingPart {
     /// Nil while no client in the ring tracks keys.
     package var changes: (any ChangeListener)? { didSet { replicator.reportsChanges = changes != nil } }
     /// True if anybody hears of changes, by events or by invalidations.
-    var areReported: Bool { notesEvents || changes != nil }
+    package var areReported: Bool { notesEvents || changes != nil }
     private var pendingEvents: [PendingEvents] = []
     /// True if committed events are left for the next turn.
-    private(set) var hasUnpublishedEvents: Bool = false
-    var areAnyPending: Bool { !pendingEvents.isEmpty }
+    package private(set) var hasUnpublishedEvents: Bool = false
+    package var areAnyPending: Bool { !pendingEvents.isEmpty }
 
     /// The limit for one write. Its other events, and the shard's later ones, follow in the next turns.
     private static let eventsPerTurnMax: Int = 1_024
 
-    func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
+    package let replicator: Replicator
+    package let keyspace: Keyspace
+    package let watchHistory: WatchHistory
+
+    package init(_ replicator: Replicator, _ keyspace: Keyspace, _ watchHistory: WatchHistory) {
+        (self.replicator, self.keyspace, self.watchHistory) = (replicator, keyspace, watchHistory)
+    }
+
+    package func note(_ events: [NameEvent]?, _ version: Version, in replica: Replica) {
         guard let events, !events.isEmpty else { return }
         pendingEvents.append(PendingEvents(replica: replica, version: version, events: events[...]))
     }
 
     /// The events of a plain SET that is about to run.
-    func eventsOfSet(_ key: UnsafeRawBufferPointer, in slot: Slot) -> [NameEvent] {
+    package func eventsOfSet(_ key: UnsafeRawBufferPointer, in slot: Slot) -> [NameEvent] {
         let name: [UInt8] = Array(key)
         let old: Entry? = keyspace.latestEntryOrExpired(name, in: slot).flatMap {
             keyspace.isHiddenInLog(name, $0, in: slot) ? nil : $0
@@ -47,7 +55,7 @@ package final class KeyEvents: ServingPart {
         return kinds.map { NameEvent(kind: $0, name: name, slot: slot) }
     }
 
-    func publish() {
+    package func publish() {
         let all = pendingEvents
         var cutShort: ShardSet = ShardSet()
         pendingEvents = []
@@ -77,7 +85,7 @@ package final class KeyEvents: ServingPart {
         onKeyEvent?(KeyEvent(event.kind, database: database, key: database.key(of: event.name)))
     }
 
-    func discardEvents(of replica: Replica) {
+    package func discardEvents(of replica: Replica) {
         pendingEvents.removeAll { $0.replica === replica && $0.version > replica.log.position }
     }
 }

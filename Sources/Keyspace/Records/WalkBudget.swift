@@ -3,16 +3,15 @@ import TorcModel
 import TorcReplication
 
 /// Limits the entries and bytes that one step of a walk visits.
-struct WalkBudget {
-    private(set) var entries: Int
+package struct WalkBudget {
+    package private(set) var entries: Int
     private var bytes = Limits.piecePayloadMax
     /// The cost of an entry; 1 if nil.
     private var weight: ((EntryView) -> Int)?
 
-    init(_ settings: ServingSettings) { entries = settings.walkEntriesMax }
-    init(entries: Int, weight: ((EntryView) -> Int)? = nil) { (self.entries, self.weight) = (entries, weight) }
+    package init(entries: Int, weight: ((EntryView) -> Int)? = nil) { (self.entries, self.weight) = (entries, weight) }
 
-    var isSpent: Bool { entries <= 0 || bytes <= 0 }
+    package var isSpent: Bool { entries <= 0 || bytes <= 0 }
 
     /// A flushed key costs little, since nothing is done with it.
     mutating func skip() { bytes -= Limits.piecePayloadMax / 16_384 }

@@ -11,7 +11,7 @@ extension KeyQueries {
     /// The limit when each name must be read to find its database.
     private static let classifiedMax = 2_000
 
-    func countExpiries(in slot: Slot) -> Int {
+    package func countExpiries(in slot: Slot) -> Int {
         store.expiryCount(in: slot, through: Timestamp(milliseconds: .max))
             + (replicator.coldStore?.coldExpiryCount(in: slot) ?? 0)
     }
@@ -36,7 +36,7 @@ extension KeyQueries {
     }
 
     /// - Parameter flushVersion: of the database's marker. That has no count for each slot, so the slot's keys are read then.
-    func keysOfZero(in slot: Slot, from flushVersion: Version) -> UInt64 {
+    package func keysOfZero(in slot: Slot, from flushVersion: Version) -> UInt64 {
         guard flushVersion != .zero else {
             return replicator.tally(of: slot).keysOfZero.less(expiredKeys(in: slot, at: wallTime).zero)
         }
@@ -64,7 +64,7 @@ extension KeyQueries {
     }
 
     /// `zero` includes the keys that a flush hides.
-    func keyCounts(in slot: Slot, at time: Timestamp) -> (zero: KeyCounts, database: KeyCounts) {
+    package func keyCounts(in slot: Slot, at time: Timestamp) -> (zero: KeyCounts, database: KeyCounts) {
         let (expiring, tally): (UInt64, Tally) = (expiringOfZero(in: slot), replicator.tally(of: slot))
         let expired = census.expiries[slot] == 0 ? (zero: 0, database: 0) : expiredKeys(in: slot, at: time)
         let flushed: FlushMarker? = keyspace.committedFlush(of: Database(in: slot), in: slot)
@@ -77,7 +77,7 @@ extension KeyQueries {
     }
 
     /// The database's visible keys in the shard's table.
-    func keyCount(of database: Database, in replica: Replica, at time: Timestamp) -> UInt64 {
+    package func keyCount(of database: Database, in replica: Replica, at time: Timestamp) -> UInt64 {
         if let slot = database.slot { return keyCounts(in: slot, at: time).database.keys }
         var (count, left): (UInt64, Int) = (keyspace.unflushedKeys(of: database, in: replica.firstSlot), Self.countedMax)
         for slot in replica.occupiedSlots where census.expiries.mayHaveExpired(slot, at: time) && left > 0 {
@@ -88,7 +88,7 @@ extension KeyQueries {
     }
 
     /// All that the database has in the shard's table, expired and flushed keys included. The bytes are an estimate.
-    func storedSize(of database: Database, in replica: Replica) -> (counts: KeyCounts, bytes: UInt64) {
+    package func storedSize(of database: Database, in replica: Replica) -> (counts: KeyCounts, bytes: UInt64) {
         if let tally = database.slot.map(replica.tally(of:)) {
             return (KeyCounts(keys: UInt64(tally.spaces.keys), expiring: UInt64(tally.spaces.expiring)), tally.bytes)
         }
@@ -101,7 +101,7 @@ extension KeyQueries {
     }
 
     /// The markers of the sharded database 0 in the shards that this node leads.
-    var flushesOfZeroLed: [FlushMarker] {
+    package var flushesOfZeroLed: [FlushMarker] {
         guard !keyspace.flushing.isEmpty else { return [] }
         return replicator.configuredReplicas.compactMap {
             $0.leadership == nil ? nil : keyspace.committedFlush(of: .zero, in: $0.firstSlot)

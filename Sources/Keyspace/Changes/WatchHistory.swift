@@ -5,15 +5,20 @@ import TorcReplication
 import TorcWire
 
 /// Remembers what a WATCH has to know and versions do not show: keys that came and went, and writes that changed no data.
-package final class WatchHistory: ServingPart {
+package final class WatchHistory: ReplicatorAccess {
     /// Most transactions follow their WATCH within this time.
     private static let watchSpan: Duration = .milliseconds(250)
 
     private(set) var removed: RemovedKeys = RemovedKeys()
     private var quiet: QuietWrites = QuietWrites()
 
+    package let replicator: Replicator
+    private let keyspace: Keyspace
+
+    package init(_ replicator: Replicator, _ keyspace: Keyspace) { (self.replicator, self.keyspace) = (replicator, keyspace) }
+
     /// Whether a write behind that version may have put something under the name. Quiet writes do not count.
-    func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
+    package func wasThere(_ name: [UInt8], since version: Version, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
         let stored: Version? = keyspace.tableEntry(name, in: slot)?.version
         let committed: Version = stored ?? removed.latestVersion(of: name, in: slot)
@@ -27,12 +32,12 @@ package final class WatchHistory: ServingPart {
             || replica.log.entries(after: max(version, replica.log.commit)).contains { $0.entry(of: name, in: slot) != nil }
     }
 
-    func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
+    package func noteRemoval(of name: [UInt8], _ version: Version, in slot: Slot) {
         if Space(of: name, in: slot) ?? .database == .database { removed.note(name, of: version, in: slot) }
     }
 
     /// Of the writes that this node has not applied itself, it knows those that are still in its log.
-    func noteUnseenWrites(of replica: Replica) {
+    package func noteUnseenWrites(of replica: Replica) {
         let start: Version = min(replica.log.start, replica.log.commit)
         for slot in replica.slots { removed.noteUnseenWrites(through: start, in: slot) }
         for entry in replica.log.entries(after: start) where entry.version <= replica.log.commit {
@@ -43,16 +48,16 @@ package final class WatchHistory: ServingPart {
     }
 
     /// WATCH has found the key missing. Its client may be at another node, and send EXEC after this one has restarted.
-    func noteWatch(of name: [UInt8], in slot: Slot) {
+    package func noteWatch(of name: [UInt8], in slot: Slot) {
         removed.watch(name, in: slot)
         if case let replica = replica(slot), replica.memberCount > 1 { replicator.pinOwnLog(of: replica, for: Self.watchSpan) }
     }
 
-    func noteQuietChanges(of draft: Draft) {
+    package func noteQuietChanges(of draft: Draft) {
         draft.forEachQuietChange { quiet.note($0.name, in: $0.slot, from: $1, to: draft.version) }
     }
 
-    func isQuiet(_ name: UnsafeRawBufferPointer, in slot: Slot, at version: Version) -> Bool {
+    package func isQuiet(_ name: UnsafeRawBufferPointer, in slot: Slot, at version: Version) -> Bool {
         quiet.lastChange(of: name, in: slot, before: version) != nil
     }
 }

@@ -5,17 +5,22 @@ import TorcReplication
 import TorcStore
 
 /// Lists, counts and samples keys, for SCAN, DBSIZE, RANDOMKEY and INFO. One call reads a bounded part of the table.
-package final class KeyQueries: ServingPart {
+package final class KeyQueries: ReplicatorAccess {
     private let cursors: CursorCache = CursorCache()
     private var slotSampler = SlotSampler()
 
-    static let drawsMax: Int = 100
+    package static let drawsMax: Int = 100
     private static let keyBytesMax = 1 << 20
     private static let entriesMax = 10_000
 
+    package let replicator: Replicator
+    package let keyspace: Keyspace
+
+    package init(_ replicator: Replicator, _ keyspace: Keyspace) { (self.replicator, self.keyspace) = (replicator, keyspace) }
+
     /// - Parameter space: nil for the keys of a sharded database 0.
     /// - Returns: nil if the store failed.
-    func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, in slot: Slot) -> SlotAnswer? {
+    package func keys(in space: Space? = nil, after: [UInt8]?, countMax: Int, in slot: Slot) -> SlotAnswer? {
         let database: Database? = space == nil ? .zero : space == .database ? Database(in: slot) : nil
         let flushVersion: Version = keyspace.committedFlush(of: database, in: slot)?.version ?? .zero
         let total: UInt64 =
@@ -68,17 +73,17 @@ package final class KeyQueries: ServingPart {
     }
 
     /// The cursor mark for a page that ends at `name`; nil if that mark stands for another key.
-    func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { cursors.keep(name, in: slot) ? KeyMark(of: name) : nil }
+    package func mark(of name: [UInt8], in slot: Slot) -> KeyMark? { cursors.keep(name, in: slot) ? KeyMark(of: name) : nil }
 
     /// The key after which a scan resumes; nil if its cursor is not cached.
-    func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? {
+    package func resume(at mark: KeyMark, in slot: Slot) -> [UInt8]? {
         guard let name = cursors.key(of: mark, in: slot) else { return nil }
         cursors.pass(name, in: slot)
         return name
     }
 
     /// Finds the key that `mark` stands for: in the cache, or else by searching a part of the slot in each call.
-    func key(of mark: KeyMark, after: [UInt8]?, in slot: Slot) -> SlotAnswer? {
+    package func key(of mark: KeyMark, after: [UInt8]?, in slot: Slot) -> SlotAnswer? {
         let total: UInt64 = replicator.tally(of: slot).keys
         if after == nil, let key = cursors.key(of: mark, in: slot) {
             return .keys([key], after: nil, total: total)
@@ -94,7 +99,7 @@ package final class KeyQueries: ServingPart {
     }
 
     /// A uniformly random key of the slots that this node leads. There is none if every draw hits an expired key.
-    func randomKey() -> SlotAnswer? {
+    package func randomKey() -> SlotAnswer? {
         slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replicator.tally(of: $0).keysOfZero }
         for _ in 0..<Self.drawsMax {
             guard let slot = slotSampler.draw(using: &replicator.random) else { break }
@@ -108,7 +113,7 @@ package final class KeyQueries: ServingPart {
     }
 
     /// A slot of the shard, drawn by its number of keys of the sharded database 0.
-    func randomSlot(of replica: Replica) -> Slot? {
+    package func randomSlot(of replica: Replica) -> Slot? {
         let occupied: SlotSet = replica.occupiedSlots
         slotSampler.update(entriesOfZeroLed, at: now, replicator.ledSlots) { replicator.tally(of: $0).keysOfZero }
         if let slot = slotSampler.draw(using: &replicator.random), occupied.contains(slot) { return slot }
@@ -118,7 +123,7 @@ package final class KeyQueries: ServingPart {
     }
 
     /// The name of a random entry of the slot, which may be an internal record.
-    func randomName(in slot: Slot) -> [UInt8]? {
+    package func randomName(in slot: Slot) -> [UInt8]? {
         let count = Int(clamping: replicator.tally(of: slot).keys) + (slot == RingHistory.slot ? 2 : 0)
         return readStore { () throws(StoreError) in
             try store.randomKey(in: slot, count: count) { Int.random(in: 0..<$0, using: &replicator.random) }

@@ -8,15 +8,23 @@ import TorcReplication
 ///
 /// Invariant: nothing of an attempt that has missed a key is logged, applied or shown. A request changes nothing before `WriteSets.finish`,
 /// so there is nothing to undo.
-final class ColdReads: ServingPart {
+package final class ColdReads: ReplicatorAccess {
     /// True during an attempt: a cold key is then noted in `missedKeys` and reads as missing.
-    private(set) var isAttempting: Bool = false
+    package private(set) var isAttempting: Bool = false
     /// The cold keys of the latest attempt. If there are any, its result is wrong.
-    private(set) var missedKeys: [RecordKey] = []
+    package private(set) var missedKeys: [RecordKey] = []
+    /// The write set that attempts are computed in.
+    package var attemptedDraft: Draft?
+
+    package let replicator: Replicator
+    /// Is called when the result of an attempt is dropped.
+    private let onMiss: () -> Void
+
+    package init(_ replicator: Replicator, onMiss: @escaping () -> Void) { (self.replicator, self.onMiss) = (replicator, onMiss) }
 
     /// Starts an attempt, if any entry may be cold. `endAttempt` must follow before the table is changed.
     @inline(__always)
-    func beginAttempt() {
+    package func beginAttempt() {
         guard replicator.isBeyondMemory else { return }
         isAttempting = true
         if !missedKeys.isEmpty { missedKeys = [] }
@@ -24,20 +32,22 @@ final class ColdReads: ServingPart {
 
     /// - Returns: false if the attempt has missed a key, so that its result must be dropped.
     @inline(__always)
-    func endAttempt() -> Bool {
-        guard isAttempting else { return true }
+    package func endAttempt() -> Bool { isAttempting ? endBegunAttempt() : true }
+
+    /// Is separate, since only a short function is inlined into other modules.
+    @inline(never)
+    package func endBegunAttempt() -> Bool {
         isAttempting = false
         guard !missedKeys.isEmpty, !has(.takeColdForMissing) else { return true }
-        // The request is parked, so the slot's next procedure would become a long command in its place.
-        executor.clearOverrun()
+        onMiss()
         return false
     }
 
-    var hasMissed: Bool { isAttempting && !missedKeys.isEmpty }
+    package var hasMissed: Bool { isAttempting && !missedKeys.isEmpty }
 
     /// - Returns: nil if `body` has missed a key.
     @inline(__always)
-    func attempt<Result>(if isAllowed: Bool = true, _ body: () -> Result) -> Result? {
+    package func attempt<Result>(if isAllowed: Bool = true, _ body: () -> Result) -> Result? {
         if isAllowed { beginAttempt() }
         let result: Result = body()
         return endAttempt() ? result : nil
@@ -45,21 +55,21 @@ final class ColdReads: ServingPart {
 
     /// During an attempt: notes the key if it is cold.
     @inline(never)
-    func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
+    package func misses(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool {
         guard isCold(key, in: slot) else { return false }
         missedKeys.append(RecordKey(slot: slot, name: Array(key)))
-        writeSets.view.draft.isVoid = true
+        attemptedDraft?.isVoid = true
         return true
     }
 
-    func isCold(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { !store.look(in: slot, at: key) { _ in } }
+    package func isCold(_ key: UnsafeRawBufferPointer, in slot: Slot) -> Bool { !store.look(in: slot, at: key) { _ in } }
 
     /// The last step of an attempt that writes. It also needs the entries that the draft replaces unread, where they may own
     /// pages or have been flushed.
     /// - Returns: true if no key was missed. The attempt is over then, and later reads wait for the disk.
     @inline(never)
-    func completeAttempt(of draft: Draft, in replica: Replica) -> Bool {
-        if writeSets.mustSeeHeads(replica) || draft.hasFlushes || draft.makesPages {
+    package func completeAttempt(of draft: Draft, in replica: Replica, mustSeeHeads: Bool) -> Bool {
+        if mustSeeHeads || draft.hasFlushes || draft.makesPages {
             draft.forEachChanged { entry in
                 guard entry.database != nil, replica.lastPending(of: entry.name, in: entry.slot) == nil else { return }
                 _ = misses(entry.name, in: entry.slot)
@@ -70,5 +80,5 @@ final class ColdReads: ServingPart {
         return true
     }
 
-    func takeMissedKeys() -> [RecordKey] { exchange(&missedKeys, with: []) }
+    package func takeMissedKeys() -> [RecordKey] { exchange(&missedKeys, with: []) }
 }

@@ -4,7 +4,7 @@ import TorcModel
 /// Draws random slots, weighted by their key counts.
 ///
 /// Counting thousands of slots takes a good part of a millisecond, so the weights are cached and may be slightly stale.
-struct SlotSampler {
+package struct SlotSampler {
     private static let ageMax = Duration.milliseconds(100)
 
     private var slots: [Slot] = []
@@ -12,12 +12,14 @@ struct SlotSampler {
     private var sums: [UInt64] = []
     private var countedAt: Instant?
 
-    private(set) var total: UInt64 = 0
+    package private(set) var total: UInt64 = 0
+
+    package init() {}
 
     /// - Parameters:
     ///   - total: the number of keys in all slots.
     ///   - keys: returns a slot's key count.
-    mutating func update(_ total: UInt64, at now: Instant, _ all: SlotSet, keys: (Slot) -> UInt64) {
+    package mutating func update(_ total: UInt64, at now: Instant, _ all: SlotSet, keys: (Slot) -> UInt64) {
         let difference = max(total, self.total) - min(total, self.total)
         if let countedAt, now.since(countedAt) < Self.ageMax, difference <= self.total / 100 { return }
         slots.removeAll(keepingCapacity: true)
@@ -35,13 +37,13 @@ struct SlotSampler {
 
     /// Makes the next `update` count again.
     /// - Returns: false if the counts are no older than `now`.
-    mutating func discardCounts(before now: Instant) -> Bool {
+    package mutating func discardCounts(before now: Instant) -> Bool {
         guard let countedAt, countedAt < now else { return false }
         self.countedAt = nil
         return true
     }
 
-    func draw(using random: inout Random) -> Slot? {
+    package func draw(using random: inout Random) -> Slot? {
         guard let last = sums.last else { return nil }
         let rank = UInt64.random(in: 0..<last, using: &random)
         // Find the first slot whose running total exceeds the rank.

@@ -10,7 +10,7 @@ import TorcWire
 /// The node that serves a read records it, and sends it to the slot's members at the next tick: 11 bytes for a key, at most about
 /// once a second. A member that has just started or received its copy asks another for all its records. None of this is
 /// persisted.
-final class AccessTracker: ServingPart {
+package final class AccessTracker: ReplicatorAccess {
     /// A slot's records on their way to a member that asked for them.
     private struct Transfer {
         let node: NodeID
@@ -34,7 +34,11 @@ final class AccessTracker: ServingPart {
     private var wanted: SlotSet = SlotSet()
     private var transfers: [Transfer] = []
 
-    func onParameters(_ new: Parameters) { parameters = new }
+    package let replicator: Replicator
+
+    package init(_ replicator: Replicator) { self.replicator = replicator }
+
+    package func onParameters(_ new: Parameters) { parameters = new }
 
     private func table(of slot: Slot) -> AccessTable? { tables.isEmpty ? nil : tables[slot.index] }
 
@@ -46,12 +50,12 @@ final class AccessTracker: ServingPart {
 
     // MARK: Recording
 
-    func use(of name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) -> KeyUse {
+    package func use(of name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) -> KeyUse {
         AccessRecord.use(table(of: slot)?[AccessRecord.ID(of: name)], writtenAt: writtenAt, at: wallTime, parameters)
     }
 
     /// A key that exists has been used.
-    func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
+    package func noteAccess(to name: UnsafeRawBufferPointer, in slot: Slot, writtenAt: Timestamp) {
         guard let database = Database(of: name, in: slot) else { return }
         let (id, now): (AccessRecord.ID, Timestamp) = (AccessRecord.ID(of: name), wallTime)
         let old: AccessRecord? = table(of: slot)?[id]
@@ -67,36 +71,38 @@ final class AccessTracker: ServingPart {
     }
 
     /// A key is about to be overwritten without being read. Only LFU counts that, since LRU uses the new entry's timestamp.
-    func noteOverwrite(of name: UnsafeRawBufferPointer, in slot: Slot) {
+    package func noteOverwrite(of name: UnsafeRawBufferPointer, in slot: Slot) {
         guard let database = Database(of: name, in: slot), parameters[database].policy.isLFU else { return }
         var writtenAt: Timestamp?
         _ = store.look(in: slot, at: name) { writtenAt = $0?.timestamp }
         if let writtenAt { noteAccess(to: name, in: slot, writtenAt: writtenAt) }
     }
 
-    func noteRemoval(of name: UnsafeRawBufferPointer, in slot: Slot) { table(of: slot)?.remove(AccessRecord.ID(of: name)) }
+    package func noteRemoval(of name: UnsafeRawBufferPointer, in slot: Slot) {
+        table(of: slot)?.remove(AccessRecord.ID(of: name))
+    }
 
     /// This node no longer has the slot's keys.
-    func forget(_ slot: Slot) {
+    package func forget(_ slot: Slot) {
         if !tables.isEmpty { tables[slot.index] = nil }
         asked.remove(slot)
     }
 
     /// This node follows a leader in the slot.
-    func noteFollowing(_ replica: Replica) {
+    package func noteFollowing(_ replica: Replica) {
         guard replica.isComplete, replica.keys > 0 else { return }
         replica.forEachSlot { if replica.tally(of: $0).keys > 0, !asked.contains($0) { wanted.insert($0) } }
     }
 
     // MARK: Sharing with the other members
 
-    func onTick() {
+    package func onTick() {
         if !updates.isEmpty { sendUpdates() }
         if !wanted.isEmpty { askForRecords() }
         if !transfers.isEmpty { continueTransfer() }
     }
 
-    func onAccesses(_ accesses: [KeyAccess]) {
+    package func onAccesses(_ accesses: [KeyAccess]) {
         let now: Timestamp = wallTime
         for access in accesses where replica(access.slot).holding != .nothing {
             let received: AccessRecord = AccessRecord(bits: access.record)
@@ -106,7 +112,7 @@ final class AccessTracker: ServingPart {
         }
     }
 
-    func onRequest(for slots: [Slot], from node: NodeID) {
+    package func onRequest(for slots: [Slot], from node: NodeID) {
         let index: Int = transfers.firstIndex { $0.node == node } ?? transfers.count
         if index == transfers.count { transfers.append(Transfer(node: node, slots: SlotSet())) }
         for slot in slots where table(of: slot) != nil { transfers[index].slots.insert(slot) }

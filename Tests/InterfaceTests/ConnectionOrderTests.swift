@@ -1,6 +1,7 @@
 import TorcBase
 import XCTest
 
+@testable import TorcInterface
 @testable import TorcModel
 
 final class ConnectionOrderTests: XCTestCase {

@@ -2,11 +2,11 @@ import TorcBase
 import TorcModel
 import TorcReplication
 
-/// The gate's answers for work that does not wait: upkeep, and requests that are still in their buffer.
+/// The answers for work that does not wait: upkeep, and requests that are still in their buffer.
 ///
 /// A shard's state is seldom in the processor's cache, so the census caches the commonest answer. Whatever can raise an obstacle
 /// calls `Replica.unsettle`, which drops it.
-extension Admission {
+extension Clearance {
     /// Upkeep leaves most of a shard's capacity for pending writes to clients.
     func admitsUpkeep(of database: Database, in slot: Slot) -> Bool {
         let replica: Replica = replica(slot)
@@ -28,8 +28,8 @@ extension Admission {
     package func mayShow(_ slot: Slot, of replica: Replica) -> Bool {
         replica.isTrusted && (!replicator.isReader || replicator.readReplicas.isFresh(replica))
             && !(replicator.isExcused && replicator.fullMember.skips(replica))
-            && (replica.tally.spaces.locks == 0 || !longCommands.isHalfApplied(slot, of: replica))
-            && !(isStandby && mirrorHold.isInTable(of: replica))
+            && (replica.tally.spaces.locks == 0 || !isHalfApplied(slot, of: replica))
+            && !(config.isStandby && mirrorHold.isInTable(of: replica))
     }
 
     /// At a lone node such a read waits for pending writes, so that every pipeline there reads its own writes.
@@ -62,7 +62,7 @@ extension Admission {
     /// The locks and waiters in single slots of a shard do not make it unsteady.
     @inline(__always)
     func mayMeetLock(in slot: Slot, _ replica: Replica) -> Bool {
-        lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) || isStandby && mirrorHold.holds(replica)
+        lockTable.mayBlock(slot, replica) || queue.hasAny(in: slot) || config.isStandby && mirrorHold.holds(replica)
     }
 
     func isFollowed(_ replica: Replica, by count: Int) -> Bool {
@@ -79,6 +79,6 @@ extension Admission {
     /// Whether every member has room for more data, and this node may write for clients.
     @inline(__always)
     func takesData(_ replica: Replica) -> Bool {
-        !isStandby && (replicator.acceptsAllData || failure == nil && replicator.capacity.hasSpace(in: replica))
+        !config.isStandby && (replicator.acceptsAllData || failure == nil && replicator.capacity.hasSpace(in: replica))
     }
 }

@@ -1,3 +1,5 @@
+import TorcModel
+
 /// The hashes of what a connection's open reads touch, each with its read's sequence.
 ///
 /// They lie in a ring buffer, and each links to the previous one in its bucket. Nothing is ever removed: a search ends at the first
