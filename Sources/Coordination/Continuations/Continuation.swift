@@ -18,7 +18,7 @@ final class Continuation {
         /// Orders the waiter in its queues.
         let since: Version
         var registration: Registration?
-        /// A leader that has woken it without a registration.
+        /// A leader that has inherited this waiter and woken it. It must be told when the command ends.
         var heir: NodeID?
 
         init(in slot: Slot, number: UInt64, since: Version) { (self.slot, self.number, self.since) = (slot, number, since) }

@@ -34,7 +34,7 @@ package final class ColdReads: ReplicatorAccess {
     @inline(__always)
     package func endAttempt() -> Bool { isAttempting ? endBegunAttempt() : true }
 
-    /// Is separate, since only a short function is inlined into other modules.
+    /// The slow path of `endAttempt`, which must stay short to be inlined into other modules.
     @inline(never)
     package func endBegunAttempt() -> Bool {
         isAttempting = false

@@ -16,7 +16,7 @@ extension Keyspace {
     @inline(__always)
     package func mayBeFlushing(_ slot: Slot) -> Bool { flushing.isEmpty ? false : isListedAsFlushing(slot) }
 
-    /// Is separate, since only a short function is inlined into other modules.
+    /// The slow path of `mayBeFlushing`, which must stay short to be inlined into other modules.
     @inline(never)
     package func isListedAsFlushing(_ slot: Slot) -> Bool {
         flushing.contains(slot) || flushing.contains(replicator.shard(of: slot).firstSlot)

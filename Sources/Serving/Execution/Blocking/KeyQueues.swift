@@ -4,7 +4,7 @@ import TorcModel
 
 /// The wait queues of one key.
 final class KeyQueues {
-    /// A spell in which requests keep meeting the key's promises.
+    /// A period in which one request after another finds the key promised.
     private struct Burst {
         static let pauseMax: Duration = .milliseconds(100)
         /// Once this many waiters have left, the key is busy.
@@ -60,7 +60,7 @@ final class KeyQueues {
 
     func isBusy(at now: Instant) -> Bool { burst.map { $0.goesOn(at: now) && $0.departureCount >= Burst.departuresMin } ?? false }
 
-    /// A request has met the key's promise.
+    /// Records that a request has found the key promised.
     func noteContention(at now: Instant) {
         if burst?.goesOn(at: now) != true {
             let waiterCount: Int = all.reduce(0) { $0 + $1.waiters.count }

@@ -10,7 +10,7 @@ import TorcWire
 final class Promises: AwaitedKeys {
     /// Additions could renew a promise for ever, so they stop passing the requests that have waited this long for its end.
     private static let overtakingMax: Duration = .milliseconds(50)
-    /// Each addition of a long line may wait for another waiter. After this long they pass, or the last ones would time out.
+    /// Queued additions wait for one waiter each. After this long they stop waiting, or the last ones would time out.
     private static let patience: Duration = .milliseconds(500)
 
     private unowned let clients: BlockedClients

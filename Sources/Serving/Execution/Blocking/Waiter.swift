@@ -26,11 +26,12 @@ final class Waiter {
         queues = registration.queues.filter { seen.insert($0).inserted }
     }
 
-    /// Where it stands in a queue, or belongs. No two waiters have the same rank.
+    /// The waiter's index in a queue, or the index at which to insert it. No two waiters have the same rank.
     func position(in queue: [Waiter]) -> Int {
         var (low, high): (Int, Int) = (0, queue.count)
         while low < high {
-            if case let middle = (low + high) / 2, queue[middle].rank < rank { low = middle + 1 } else { high = (low + high) / 2 }
+            let middle: Int = (low + high) / 2
+            if queue[middle].rank < rank { low = middle + 1 } else { high = middle }
         }
         return low
     }
