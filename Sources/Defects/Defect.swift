@@ -398,6 +398,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case resendAbandonedWrites = "resend-abandoned-writes"
     /// The leader runs late requests without asking for their coordinator's withdrawals.
     case runWithdrawnWrites = "run-withdrawn-writes"
+    /// A write whose refusal was lost is resent and runs, although a later write of its connection has run.
+    case runOvertakenWrites = "run-overtaken-writes"
     // Splits and merges
     /// A lagging member's copy of a new shard claims to be at the base.
     case reshapeWithoutTheBase = "reshape-without-the-base"

@@ -142,6 +142,8 @@ extension ShardService: ReplicationDelegate {
         case .requests(let run): requestRuns.onRequests(run, from: node)
         case .request(let request):
             if let session = replicator.session(with: node) { parking.admit(request, from: Origin(session: session)) }
+        case .resentWrites(let list):
+            if let session = replicator.session(with: node) { overtakenWrites.note(list, from: Origin(session: session)) }
         case .waiter(let message): waker.onWaiter(message, from: node)
         case .cache(let message): memory.onCacheMessage(message, from: node)
         case .cuts(let latest, let list): backupCuts.onCuts(latest: latest, list)

@@ -24,6 +24,7 @@ extension ShardService {
         provisional.onTick()
         admission.onTick()
         parking.onTick()
+        overtakenWrites.onTick()
         blockedClients.onTick()
         executor.onTick()
         if keyEvents.areAnyPending { keyEvents.publish() }

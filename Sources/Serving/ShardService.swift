@@ -71,6 +71,7 @@ package final class ShardService {
     package let inPlaceReads: InPlaceReads
     package let earlyAnswers: EarlyAnswers
     package let readPath: ReadPath
+    package let overtakenWrites: OvertakenWrites
     package let writePath: WritePath
     package let sharedWrites: SharedWrites
     package let longCommands: LongCommands
@@ -152,9 +153,10 @@ package final class ShardService {
             replicator, runState, responder, cold, keyspace, keyQueries, watchHistory, clearance, waitingRequests, heldReads,
             memory, longCommandQueue, writeSets, executor, backupCuts, backupReader, lockSteps, participant, provisional,
             inPlaceReads, earlyAnswers)
+        overtakenWrites = OvertakenWrites(replicator, lockTable)
         writePath = WritePath(
             replicator, runState, responder, cold, keyspace, keyEvents, clearance, waitingRequests, memory, longCommandQueue,
-            writeSets, executor, mirror, lockSteps, voter, participant, provisional, earlyAnswers)
+            writeSets, executor, mirror, lockSteps, voter, participant, provisional, earlyAnswers, overtakenWrites)
         sharedWrites = SharedWrites(replicator, keyspace, keyEvents, clearance, writeSets, executor, earlyAnswers, writePath)
         longCommands = LongCommands(
             replicator, config, lockTable, runState, responder, keyspace, waitingRequests, heldReads, upkeep, evictor, memory,

@@ -95,6 +95,7 @@ package enum PeerMessage: Equatable, Sendable {
     /// From a leader that has received writes late. The answer follows all withdrawals that are due.
     case withdrawalQuery
     case withdrawalsSent
+    indirect case resentWrites(ResentWrites)
 
     /// A link or a tunnel through a third node.
     indirect case relay(RelayMessage)
@@ -157,7 +158,7 @@ extension PeerMessage: WireFormat {
         case learn = 30, fetch = 31, supply = 32, dropQuery = 33, dropGranted = 34
         case vouch = 35, verdict = 36, doubt = 37, mend = 38, dropDelayed = 39
         case request = 40, response = 41, requests = 42, responses = 43, provisional = 44
-        case withdraw = 48, withdrawalQuery = 57, withdrawalsSent = 58
+        case withdraw = 48, withdrawalQuery = 57, withdrawalsSent = 58, resentWrites = 59
         case relay = 110
         case cache = 160, cuts = 161, loading = 162, health = 163, excuses = 164, feed = 165
         case farewell = 45, farewellHeard = 46, disk = 47
@@ -236,6 +237,7 @@ extension PeerMessage: WireFormat {
         case .withdraw(let numbers): Self.write(.withdraw, numbers, to: &writer)
         case .withdrawalQuery: writer.write(Kind.withdrawalQuery.rawValue)
         case .withdrawalsSent: writer.write(Kind.withdrawalsSent.rawValue)
+        case .resentWrites(let list): Self.write(.resentWrites, list, to: &writer)
         case .relay(let body): Self.write(.relay, body, to: &writer)
         case .farewell: writer.write(Kind.farewell.rawValue)
         case .farewellHeard: writer.write(Kind.farewellHeard.rawValue)
@@ -333,6 +335,7 @@ extension PeerMessage: WireFormat {
         case .withdraw: self = .withdraw(try reader.readArray(elementBytesMin: 8))
         case .withdrawalQuery: self = .withdrawalQuery
         case .withdrawalsSent: self = .withdrawalsSent
+        case .resentWrites: self = .resentWrites(try reader.read())
         case .responses: self = .responses(try reader.read())
         case .provisional: self = .provisional(try reader.read())
         case .relay: self = .relay(try reader.read())

@@ -106,6 +106,10 @@ final class PeerMessageTests: XCTestCase {
             .channels(.interest(Topic(.pattern, [42]), subscribers: 3)), .channels(.publication(Topic(.shard, [1]), [2])),
             .channels(.publishesAfterCommits(true)), .channels(.mark(5)), .channels(.heard(5)), .waiter(.leave(1)),
             .waiter(.wake(2)), .withdraw([3, 1 << 40]), .withdrawalQuery, .withdrawalsSent,
+            .resentWrites(
+                ResentWrites(
+                    lane: Lane(ofToken: 7 << 48),
+                    writes: [nil, Slot(key: [1])].map { .init(number: 4, id: RequestID(origin: 5, number: 6), slot: $0) })),
             .sentAt(Instant(microseconds: 1 << 50)),
             .waiter(.wait(.init(3, in: Slot(key: [1]), since: .zero, [Wait.Line(name: [1], purpose: [2])], toTry: .inquiry()))),
             .waiter(.inherit(.init(4, in: Slot(key: [2]), since: .zero, [], toTry: .inquiry()), of: member.node)),

@@ -61,7 +61,7 @@ extension PeerMessage {
     var isAllowedFromGateway: Bool {
         switch self {
         case .keepAlive, .request, .requests, .waiter, .awaited, .configurationDigest, .channels, .users, .settings, .question,
-            .answer, .statusRequest, .clockQuestion, .relay, .withdraw, .withdrawalsSent:
+            .answer, .statusRequest, .clockQuestion, .relay, .withdraw, .withdrawalsSent, .resentWrites:
             true
         default: false
         }

@@ -11,6 +11,7 @@ import TorcWire
 ///
 /// Invariant: a shard's requests, except reads at `one`, reach each leader in the order of submission. So a pipeline reads its own writes.
 /// A resent read runs again, so connections send no write behind it (`ConnectionOrder`), and later reads follow it (`ReadLines`).
+/// A resent write does not run if a later one of its connection has (`WriteLines`).
 ///
 /// After a long pause the node reads old requests, which their clients may have retried elsewhere, and whose ids may be forgotten. So for a
 /// moment every write with a client's id counts as a retry.
@@ -54,6 +55,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
     private var retryAt: [UInt64: Instant] = [:]
     var serial: SerialResends = SerialResends()
     var lines: ReadLines = ReadLines()
+    var writeLines: WriteLines = WriteLines()
     /// For each lane, the token after the last request that was abandoned.
     var abandonedEnds: [Lane: UInt64] = [:]
     /// The shape that the connections go by. It follows `ShardService.isOneShard` at the end of a turn.
@@ -261,10 +263,11 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             firstEpoch: request.firstEpoch ?? epoch, isResend: request.firstEpoch != nil,
             consistency: request.consistency, key: request.key, operation: request.operation, lane: request.lane)
         if request.sentEpoch > 0 { request.wasResent = true }
-        request.target = server
+        (request.target, request.staleAttempts) = (server, 0)
         request.firstEpoch = message.firstEpoch
         request.openSends += 1
         request.sentEpoch = epoch
+        if message.isResend, request.isWrite { announceResends(of: request.lane, to: server) }
         if server == replicator.me.node {
             runOwnWrites()
             service.parking.admit(message, from: .coordinator)
@@ -312,10 +315,10 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             request.openSends -= 1
             if request.openSends == 0 { request.firstEpoch = nil }
             replicator.adopter.adopt(configuration, from: node)
-            retry(number)
+            onHandedBack(number, request)
         case .again:
             guard request.target == node else { return }
-            retry(number)
+            onHandedBack(number, request)
         case .running:
             guard request.target == node else { return }
             request.deadline = max(request.deadline, nextDeadline)
@@ -323,6 +326,11 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             if request.onEnd == nil { onToldToWait(request.token) }
             inFlight.setAside(number)
         }
+    }
+
+    /// A further attempt beside an open one could run after that one was refused, behind later writes.
+    private func onHandedBack(_ number: UInt64, _ request: RequestInFlight) {
+        if request.staleAttempts > 0 { request.staleAttempts -= 1 } else { retry(number) }
     }
 
     /// The request gets a new number, so that late answers of other copies are ignored.
@@ -390,10 +398,22 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         let changed: SlotSet = replicator.configurations.slots(of: replicator.takeReconfigured())
         routes.remove(changed)
         continuations.onReconfigured(changed)
-        resend(inFlight.numbers { changed.contains($0.slot) })
+        resendInNewEpoch(inFlight.numbers { changed.contains($0.slot) })
+    }
+
+    private func resendInNewEpoch(_ numbers: [UInt64]) {
+        lineUpWrites(among: numbers)
+        let sent: [(write: RequestInFlight, node: NodeID, count: Int)] = numbers.compactMap { number in
+            guard let request = inFlight[number], request.isWrite, request.lane != .own else { return nil }
+            return request.target.map { (request, $0, request.staleAttempts + 1) }
+        }
+        resend(numbers)
+        guard !replicator.has(.runOvertakenWrites) else { return }
+        for (write, node, count) in sent where write.target == node { write.staleAttempts = count }
     }
 
     private func followShape() {
+        lineUpWrites(among: inFlight.numbers(where: \.isWrite))
         isOneShard = service.isOneShard
         onShapeChange()
         guard !isOneShard, !replicator.has(.resendTogetherAfterSplit) else { return }
@@ -417,6 +437,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         buffers[node]?.requests = nil
         routes.removeAll()
         continuations.onLinkChanged()
+        writeLines.onLinkChanged(with: node)
         resend(inFlight.waiting())
     }
 
@@ -424,7 +445,9 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         buffers[node]?.requests = nil
         routes.removeAll()
         continuations.onLinkChanged()
+        writeLines.onLinkChanged(with: node)
         let numbers = inFlight.numbers { $0.target == node }
+        lineUpWrites(among: numbers)
         for number in numbers {
             inFlight[number]?.noteLoss(replicator.settings)
             if replicator.has(.interruptUnasked), case .procedure(let procedure) = inFlight[number]?.operation,
@@ -453,6 +476,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         continuations.onTick()
         crossSlot.onTick()
         deleteFetchedReplies()
+        if !writeLines.isEmpty { endWriteLines() }
         if !serial.isEmpty { extendDeadlines(of: serial.takeAdvancing(), to: nextDeadline) }
         // Newer requests cannot be hopeless yet.
         let due = now + replicator.settings.requestTimeout * 3 / 4

@@ -27,6 +27,8 @@ final class RequestInFlight {
     var sentEpoch: Epoch = 0
     /// Where it was last sent, or nil while it is stalled.
     var target: NodeID?
+    /// How many attempts of earlier epochs that node may still hand back.
+    var staleAttempts: Int = 0
     /// The shard whose later requests wait behind it.
     var stalledIn: ShardID?
     /// Gets the outcome of a request that has no client.

@@ -178,7 +178,7 @@ extension Replicator {
         case .dropQuery(let query): surplusCopies.onDropQuery(query, from: member)
         case .dropGranted(let item): surplusCopies.onDropGranted(item, from: member)
         case .dropDelayed(let delay): surplusCopies.onDropDelayed(delay, from: member)
-        case .request, .requests, .waiter, .cache, .cuts, .feed: delegate?.onMessage(message, from: node)
+        case .request, .requests, .resentWrites, .waiter, .cache, .cuts, .feed: delegate?.onMessage(message, from: node)
         case .repair(let orders): forced.onRepair(orders)
         case .keepAlive, .health, .settings, .records, .farewell, .farewellHeard, .statusRequest, .statusReport, .question,
             .answer, .sentAt, .withdraw, .withdrawalQuery, .withdrawalsSent,

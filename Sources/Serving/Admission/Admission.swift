@@ -177,10 +177,23 @@ package final class Admission: ReplicatorAccess {
 
     /// The shard's state has changed: decides again on all that wait for it.
     func resume(_ replica: Replica) {
-        for item in queue.takeAll(of: replica) where !waitingRequests.isAbandoned(item) { dispatch(item) }
+        for item in queue.takeAll(of: replica) where !dropIfAbandoned(item) { dispatch(item) }
+    }
+
+    /// Its coordinator may be waiting on behind older requests. It must not resend a write that later ones have overtaken.
+    private func dropIfAbandoned(_ held: HeldRequest) -> Bool {
+        guard waitingRequests.isAbandoned(held) else { return false }
+        if held.request.lane != .own, held.request.operation.isWrite, !has(.runOvertakenWrites) {
+            let reason: String = "slot \(held.request.slot) was changing hands for too long"
+            responder.respond(.outcome(.unavailable(reason)), to: held.request.number, at: held.origin)
+        }
+        return true
     }
 
     func dispatch(_ held: HeldRequest) {
+        // Its coordinator resends a write whose link has closed, and this attempt must not overtake the resent writes before it.
+        let isSuperseded: Bool = held.request.lane != .own && held.request.operation.isWrite && !replicator.isOpen(held.origin)
+        guard !isSuperseded || has(.runOvertakenWrites) else { return }
         dispatch(held.request, from: held.origin, since: held.since, awaited: held.awaited)
     }
 
@@ -231,7 +244,7 @@ package final class Admission: ReplicatorAccess {
         queue.filter(line) { held in
             guard waitingRequests.isOverdue(held, isParked: isParked) else { return true }
             guard let outcome = isParked ? shed(held) : refusal(in: held.request.slot, replica, isBlocked: isBlocked) else {
-                return !waitingRequests.isAbandoned(held)
+                return !dropIfAbandoned(held)
             }
             responder.respond(.outcome(outcome), to: held.request.number, at: held.origin)
             return false

@@ -158,7 +158,7 @@ package final class Parking: ReplicatorAccess {
     private func workOff(_ line: WaitQueue.Line) {
         while let item = line.requests.first {
             // The coordinator of a closed session has sent it again.
-            if item.origin == .coordinator || replicator.peers[item.origin] != nil,
+            if replicator.isOpen(item.origin),
                 let obstacle = obstacle(to: item, firstOf: line)
             {
                 return enlist(line, obstacle)

@@ -25,6 +25,7 @@ package final class WritePath: ReplicatorAccess {
     private let lockSteps: LockSteps
     private let voter: Voter
     private let participant: Participant
+    private let overtakenWrites: OvertakenWrites
     let provisional: ProvisionalResponder
     let earlyAnswers: EarlyAnswers
 
@@ -33,13 +34,13 @@ package final class WritePath: ReplicatorAccess {
         _ keyEvents: KeyEvents, _ clearance: Clearance, _ waitingRequests: WaitingRequests, _ memory: MemoryLimits,
         _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets, _ executor: Executor, _ mirror: Mirror,
         _ lockSteps: LockSteps, _ voter: Voter, _ participant: Participant, _ provisional: ProvisionalResponder,
-        _ earlyAnswers: EarlyAnswers
+        _ earlyAnswers: EarlyAnswers, _ overtakenWrites: OvertakenWrites
     ) {
         (self.replicator, self.runState, self.responder, self.cold) = (replicator, runState, responder, cold)
         (self.keyspace, self.keyEvents, self.clearance, self.waitingRequests) = (keyspace, keyEvents, clearance, waitingRequests)
         (self.memory, self.longCommandQueue, self.writeSets, self.executor) = (memory, longCommandQueue, writeSets, executor)
         (self.mirror, self.lockSteps, self.voter, self.participant) = (mirror, lockSteps, voter, participant)
-        (self.provisional, self.earlyAnswers) = (provisional, earlyAnswers)
+        (self.provisional, self.earlyAnswers, self.overtakenWrites) = (provisional, earlyAnswers, overtakenWrites)
     }
 
     func write(
@@ -162,6 +163,9 @@ package final class WritePath: ReplicatorAccess {
     private func refusal(of request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Outcome? {
         if mayBeForgotten(request, replica) {
             return .unknown("slot \(request.slot) no longer remembers this request")
+        }
+        if request.isResend, overtakenWrites.contains(request, from: origin, replica) {
+            return .busy("slot \(request.slot) has refused this write, and has run a later one of its connection")
         }
         guard request.operation.isOf(request.slot, replica) || recordsRefusal(of: request, replica) else {
             return .refused(.otherSlot)

@@ -33,7 +33,7 @@ package struct DefectHunt: Sendable {
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .keepWaitersAtTransfer,
         .countBelowZero,
-        .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites,
+        .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites,
     ]
 
     package let defect: Defect
