@@ -332,6 +332,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case keepBookmarksSecret = "keep-bookmarks-secret"
     /// A restore between points keeps a transaction that has a prepare after the cut.
     case keepLatePrepares = "keep-late-prepares"
+    /// The feed names a long command by the lowest lock that an entry changes, so a restore can divide its effects.
+    case followLowestLock = "follow-lowest-lock"
     /// A restore between points drops a kept transaction's effects that lie after the cut.
     case dropLateEffects = "drop-late-effects"
     /// A restore between points goes on in a log after the effects of a transaction that it leaves out.

@@ -159,7 +159,8 @@ package struct FeedCursor {
         }
         let bytes: Int = records.count - sizeBefore
         if bytes > 0 { latestWrite = max(latestWrite, entry.timestamp) }
-        add(FeedSpan(in: readers[index].log.position.log, at: entry.timestamp, isPlain ? .plain : .init(of: entry), bytes: bytes))
+        let role: FeedSpan.Role = isPlain ? .plain : FeedSpan.Role(of: entry, defect: defect)
+        add(FeedSpan(in: readers[index].log.position.log, at: entry.timestamp, role, bytes: bytes))
     }
 
     /// Of the entries without records, only the prepares matter.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcDefects
 import TorcModel
 
 /// Says which log entries a run of a chunk's records comes from. `TimeCut` needs that to find a state between two points.
@@ -46,23 +47,31 @@ package struct FeedSpan: Equatable, Sendable {
 
 extension FeedSpan.Role {
     /// Reads the role from the entry's changes to votes, locks and decisions.
-    init(of entry: LogEntry) {
-        var (found, lockedSlot, isDecision): (FeedSpan.Role, Slot?, Bool) = (.plain, nil, false)
+    init(of entry: LogEntry, defect: Defect?) {
+        var (found, isDecision): (FeedSpan.Role, Bool) = (.plain, false)
+        // A long command may lock several slots. Only the lock beside its staged effects changes with every piece, so that one names it.
+        let home: Slot? = Self.lowestSlot(changing: defect == .followLowestLock ? .lock : .staged, in: entry)
         entry.forEachPlacedChange { change, slot in
             guard !isDecision, let space = Space(of: change.key, in: slot) else { return }
             switch space {
             case .votes: found = Self.role(ofVote: change, in: slot) ?? found
             case .intents: found = Self.role(ofLock: change, Self.hash(named: change.key, in: slot))
-            case .lock where slot.index < lockedSlot?.index ?? .max:
-                // A long command locks and unlocks all its slots at once. The lowest stands for them.
-                (found, lockedSlot) = (Self.role(ofLock: change, Self.hash(UInt64(slot.index), 0)), slot)
+            case .lock where slot == home ?? slot: found = Self.role(ofLock: change, Self.hash(UInt64(slot.index), 0))
             case .decisions where change.value != nil:
-                let home: UInt64 = Self.hash(named: change.key, in: slot)
-                (found, isDecision) = (.prepare(lock: home, transaction: home), true)
+                let id: UInt64 = Self.hash(named: change.key, in: slot)
+                (found, isDecision) = (.prepare(lock: id, transaction: id), true)
             default: break
             }
         }
         self = found
+    }
+
+    private static func lowestSlot(changing space: Space, in entry: LogEntry) -> Slot? {
+        var lowest: Slot?
+        entry.forEachPlacedChange { change, slot in
+            if Space(of: change.key, in: slot) == space { lowest = min(lowest ?? slot, slot) }
+        }
+        return lowest
     }
 
     /// Nil for a deletion, which changes no key and may share its entry with another vote's commit.

@@ -33,7 +33,7 @@ package struct DefectHunt: Sendable {
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .keepWaitersAtTransfer,
         .countBelowZero,
-        .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites,
+        .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
     ]
 
     package let defect: Defect

@@ -79,6 +79,14 @@ final class DatabaseLockWorkload: SideWorkload {
         world.skip(\.corruptReads)
     }
 
+    /// Nil if a backup has all or none of each script's writes.
+    func problem(ofBackup content: BackupWorkload.Content) -> String? {
+        let values: [[UInt8]?] = zip(Self.databases, Self.slots).flatMap { database, slot in
+            (1...Self.keyCount).map { content[slot]?[database.name(of: Array("k\($0)".utf8))]?.value }
+        }
+        return Set(values).count > 1 ? "has a part of a script on two databases" : nil
+    }
+
     private func fail(_ text: String) {
         if Self.slots.allSatisfy({ world.checks.judge(of: $0) != nil }) { world.fail(.serializable, text) }
     }

@@ -119,10 +119,14 @@ final class FeedWorkload: SideWorkload {
                 return world.fail(.feed, "slot \(slot) lacks changes at cut \(point.cut)")
             }
         }
-        if let problem = world.crossSlot?.problem(ofBackup: content, since: .zero) {
+        if let problem = problem(of: content) {
             world.fail(.feed, "the point at cut \(point.cut) \(problem)")
         }
         if let (start, chunks) = exchange(&interval, with: (content, [])) { checkTimeCuts(of: chunks, from: start) }
+    }
+
+    private func problem(of state: BackupWorkload.Content) -> String? {
+        world.crossSlot?.problem(ofBackup: state, since: .zero) ?? world.databaseLocks?.problem(ofBackup: state)
     }
 
     /// Checks the state of each moment between two consistent points.
@@ -136,7 +140,7 @@ final class FeedWorkload: SideWorkload {
             for record in records where record.kind != .flush && !apply(record, to: &state) {
                 return world.fail(.feed, "the state at \(time) lacks a change before \(record.version) of slot \(record.slot)")
             }
-            if let problem = world.crossSlot?.problem(ofBackup: state, since: .zero) {
+            if let problem = problem(of: state) {
                 return world.fail(.feed, "the state at \(time) \(problem)")
             }
         }
