@@ -2,8 +2,9 @@
 ///
 ///     for try await message in try await ring.subscribe(to: ["news"]) { print(message.text ?? "") }
 ///
-/// It ends with its reader's task, and with its last reference. When its node fails it goes on with another one, without what was published
-/// in between. It throws where no server is left, and `busy` where 32 MiB of messages were not read.
+/// It ends with its reader's task, and with its last reference. When its connection ends it reconnects, misses what was published in
+/// between, and marks the next message (`TorcMessage.followsGap`). It throws where no server is left, and `busy` where 32 MiB of messages
+/// were not read.
 public struct TorcSubscription: AsyncSequence, Sendable {
     public typealias Element = TorcMessage
     public typealias Failure = TorcError

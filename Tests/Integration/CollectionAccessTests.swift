@@ -103,7 +103,7 @@ final class CollectionAccessTests: IntegrationTestCase {
         var news = try await ring.subscribe(to: ["news"], patterns: ["a*"]).makeAsyncIterator()
         let long = [UInt8](repeating: 0xFF, count: 200_000)
         same(try await ring.publish(long, to: "news"), 1)
-        same(try await news.next()?.bytes == long, true)
+        same(try await news.next().map { $0.bytes == long && !$0.followsGap }, true)
         let follower = Task { try await ring.stream("events").follow().first { _ in true }?.id }
         let pop = Task { try await ring.list("jobs").popFirst(waiting: .forever) }
         try await waitUntil(2, waitAt: nodes[0])
@@ -113,7 +113,8 @@ final class CollectionAccessTests: IntegrationTestCase {
         same(try await other.stream("events").append(["a": "b"]), try await follower.value)
         let publisher = Task { while !Task.isCancelled { try await other.publish("again", to: "ab") } }
         defer { publisher.cancel() }
-        same(try await news.next()?.pattern, "a*")
+        same(try await news.next().map { $0.pattern == "a*" && $0.followsGap }, true)
+        same(try await news.next()?.followsGap, false)
     }
 
     func test_jsonAndHTTP_waitInOrder_andNoLongerThanTheirClient() async throws {

@@ -11,6 +11,8 @@ final class Subscriber: SideTask {
     private var onReady: (@Sendable (TorcError?) -> Void)?
     private var unconfirmed = 0
     private var input: [UInt8] = []
+    /// True from a reconnection to the next message.
+    private var hasGap: Bool = false
 
     init(channels: [String], patterns: [String], _ mailbox: Mailbox, onReady: @escaping @Sendable (TorcError?) -> Void) {
         self.channels = channels
@@ -24,6 +26,7 @@ final class Subscriber: SideTask {
 
     func begin(on line: SideLine) {
         (input, unconfirmed) = ([], channels.count + patterns.count)
+        hasGap = onReady == nil
         var writer = RESPWriter(.two)
         if !channels.isEmpty { writer.bulks(["SUBSCRIBE"] + channels) }
         if !patterns.isEmpty { writer.bulks(["PSUBSCRIBE"] + patterns) }
@@ -55,13 +58,18 @@ final class Subscriber: SideTask {
         var words: [ArraySlice<UInt8>] = []
         while case .string(let word) = tokens.next() { words.append(word) }
         switch (words.first.map(Self.text), words.count) {
-        case ("message", 3): try mailbox.add(TorcMessage(channel: Self.text(words[1]), pattern: nil, bytes: Array(words[2])))
-        case ("pmessage", 4):
-            try mailbox.add(TorcMessage(channel: Self.text(words[2]), pattern: Self.text(words[1]), bytes: Array(words[3])))
+        case ("message", 3): try deliver(words[2], on: words[1], pattern: nil)
+        case ("pmessage", 4): try deliver(words[3], on: words[2], pattern: Self.text(words[1]))
         default:
             unconfirmed -= 1
             if unconfirmed == 0 { onReady.take()?(nil) }
         }
+    }
+
+    private func deliver(_ bytes: ArraySlice<UInt8>, on channel: ArraySlice<UInt8>, pattern: String?) throws(TorcError) {
+        try mailbox.add(TorcMessage(channel: Self.text(channel), pattern: pattern, bytes: Array(bytes), followsGap: hasGap))
+        // The new connection may miss messages until the node has confirmed all its subscriptions.
+        hasGap = hasGap && unconfirmed > 0
     }
 
     private static func text(_ word: ArraySlice<UInt8>) -> String { String(decoding: word, as: UTF8.self) }
