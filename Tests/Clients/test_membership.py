@@ -149,6 +149,14 @@ class PasswordTests(RingCase):
         self.assert_refused(self.newcomer())
         self.assert_refused(self.newcomer('-password-file', self.papers.file('wrong', 'not the password')))
 
+    def test_insecure_flag_of_the_image_admits_no_node_without_the_password(self):
+        for member in self.ring.nodes: member.end()
+        for member in self.ring.nodes: self.start(member, '-insecure')
+        for member in self.ring.nodes: member.await_ready()
+        self.protect()
+        self.assert_refused(self.newcomer('-insecure'))
+        self.await_old_key(self.newcomer('-insecure', '-password-file', self.papers.password_file), self.papers.password)
+
     def test_node_with_the_password_of_a_plain_user_is_refused(self):
         self.assertEqual(self.first.ask('ACL', 'SETUSER', 'shop', 'on', '>shop-password', '~*', '+@all', '-@admin'), OK)
         self.protect()

@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcProcedures
 import XCTest
@@ -115,6 +116,41 @@ final class ParallelCommitTests: XCTestCase {
         ring.nodes.run(for: .milliseconds(150))
         XCTAssertTrue((4...25).contains(try XCTUnwrap(leader.node).coordinator.crossSlot.counts.retries))
         XCTAssertEqual(ring.wait(for: outcome), .busy("other transactions kept taking the slots of this one"))
+    }
+
+    /// Every attempt of a transaction is answered as if an older one held its keys, for so many request timeouts.
+    private func outcome(afterLosingFor timeouts: Int) throws -> Outcome? {
+        let host = try XCTUnwrap(
+            ring.nodes.hosts.first { host in anchors.allSatisfy { host.node?.replicator.replica($0).leadership == nil } })
+        var numbers: [UInt64] = []
+        ring.nodes.intercept = { message in
+            guard case .request(let request) = message, case .crossSlot(.bundle(let step)) = request.operation else {
+                return false
+            }
+            switch step {
+            case .prepare, .run: numbers.append(request.number)
+            default: return false
+            }
+            return true
+        }
+        let outcome = ring.send(.procedure(procedure("incr {db1}a; incr {db2}b")), to: host)[0]
+        let end = try ring.nodes.now + XCTUnwrap(host.node).replicator.settings.requestTimeout * timeouts
+        while ring.nodes.now < end {
+            ring.nodes.run(for: .milliseconds(10))
+            ring.nodes.turn(host) { node in
+                while let number = numbers.popLast() {
+                    node.coordinator.onResponse(.init(number: number, result: .outcome(.refused(.interrupted))), from: host.id)
+                }
+            }
+        }
+        ring.nodes.intercept = { _ in false }
+        return ring.wait(for: outcome)
+    }
+
+    func test_transaction_thatKeepsLosingConflicts_isTriedAgainForSixteenTimeouts() throws {
+        XCTAssertEqual(DatabaseRing.text(of: try outcome(afterLosingFor: 15)), ":1 :1")
+        XCTAssertEqual(try outcome(afterLosingFor: 17), .busy("other transactions kept taking the keys of this one"))
+        XCTAssertEqual(values, "*2 1 1")
     }
 
     private func voteAfterTheAbort() -> Outcome? {

@@ -87,6 +87,23 @@ final class LargeSlotTests: XCTestCase {
         XCTAssertEqual(joiner.store.table(of: slot), source.store.table(of: slot))
     }
 
+    func test_restartedMember_beyondMemory_appliesMissedWritesOnlyOnceTheirKeysAreLoaded() throws {
+        let ring = nodes.makeRing(3) { $0.replication.appendBytesMax = 100 }
+        let leader = try XCTUnwrap(ring.first { $0.node?.replicator.replica(slot).leadership != nil })
+        let old = try XCTUnwrap(ring.first { $0 !== leader })
+        nodes.kill(old)
+        fill(50, at: leader)
+        (old.store.unloaded, old.store.isSlowToRead) = ([], true)
+        let member = try nodes.restart(old)
+        nodes.stall(for: .milliseconds(50), thenTick: member)
+        XCTAssertTrue(nodes.run(until: { member.node?.replicator.copier.hasParked == true }))
+        nodes.run(for: .seconds(1))
+        XCTAssertTrue(member.store.prepared.contains(key(0)))
+        XCTAssertNil(member.store.entry(in: slot, key: key(0)))
+        member.store.isSlowToRead = false
+        XCTAssertTrue(nodes.run(until: { member.store.entry(in: slot, key: key(49)) != nil }, within: .seconds(1)))
+    }
+
     func test_learner_alwaysHundredsOfWritesBehind_isTakenInOnceTheseAreRecent() throws {
         let source = nodes.makeRing(1)[0]
         let joiner = nodes.join(TestNodes.settings(2), through: source)
