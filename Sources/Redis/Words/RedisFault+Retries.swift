@@ -6,7 +6,7 @@ import TorcModel
 /// |---|---|---|
 /// | `TRYAGAIN` | nothing was done | resend the command; go-redis resends the whole pipeline that it heads |
 /// | `UNAVAILABLE …; nothing was done` | the same, where a resend could repeat other commands | raise an error |
-/// | `UNAVAILABLE …; outcome unknown` | the write may have taken effect, in whole or in part | raise an error |
+/// | `UNAVAILABLE …; outcome unknown` | the write may have taken effect | raise an error |
 ///
 /// `CLUSTERDOWN` and `LOADING` are never used. On either, redis-py resends commands that succeeded, even at other nodes.
 extension RedisFault {
