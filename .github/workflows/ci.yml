@@ -27,7 +27,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The lint and the mixed ring need the last release.
+          # The lint compares with earlier commits.
           fetch-depth: 0
       - name: Install micromamba
         run: |

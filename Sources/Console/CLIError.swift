@@ -5,7 +5,7 @@ package struct CLIError: Error, Equatable {
     package let code: ExitCode
     /// The same may succeed a little later, or with another server.
     package var isPassing: Bool
-    /// The user lacks a permission, or the ring's release lacks the feature.
+    /// The user lacks a permission.
     package var isDenied: Bool
     /// A backup needs another key, or none.
     package var isAboutKey: Bool

@@ -92,10 +92,10 @@ extension FileSystem {
         guard fsync(file) == 0 else { throw .last }
     }
 
-    /// What lies in the file from `offset` on, at most `bytesMax`.
-    static func readAll(_ path: String, from offset: Int = 0, bytesMax: Int = .max) throws(Failure) -> [UInt8] {
+    /// The file's content, at most `bytesMax` of it.
+    static func readAll(_ path: String, bytesMax: Int = .max) throws(Failure) -> [UInt8] {
         var bytes: [UInt8] = []
-        try read(path, from: offset, bytesMax: bytesMax, into: &bytes)
+        try read(path, bytesMax: bytesMax, into: &bytes)
         return bytes
     }
 

@@ -33,7 +33,6 @@ final class ParametersTests: XCTestCase {
         XCTAssertEqual((0...2).map { all[Database(number: $0)].policy }, [.allKeysLRU, .allKeysLRU, .noEviction])
         XCTAssertEqual((0...2).map { all[Database(number: $0)].maxmemory }, [nil, 0, nil])
         XCTAssertEqual(all[.zeroInOneSlot].durability, .async)
-        XCTAssertTrue(all.hasAsyncDatabases)
         for parameter in all.assigned { all.set(Parameter(parameter.key, nil)) }
         XCTAssertEqual(all, Parameters())
     }

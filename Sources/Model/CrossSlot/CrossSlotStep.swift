@@ -1,7 +1,7 @@
 /// What the coordinator of a cross-slot transaction asks of a slot (docs/design/cross-slot.md).
 ///
 /// A version is a *ticket*: it names the slot's reservation, and later the `SlotLock` that replaces it. Locks are committed, aborted and
-/// recovered by the steps that relocations use.
+/// recovered by `LockStep`s.
 package enum CrossSlotStep: Equatable, Sendable {
     /// Reserves the slot unless the fetch has a ticket, and answers with `SlotAnswer.fetched`.
     case fetch(SlotFetch)

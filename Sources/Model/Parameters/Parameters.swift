@@ -24,7 +24,6 @@ package struct Parameters: Equatable, Sendable {
     package private(set) var lfuDecayMinutes: UInt64 = Parameter.Name.lfuDecayTime.spec.defaultValue
     package private(set) var scriptTimeLimitMilliseconds: UInt64 = Parameter.Name.scriptTimeLimit.spec.defaultValue
     package private(set) var clusterCommands: ClusterCommands = .auto
-    package private(set) var hasAsyncDatabases: Bool = false
     package private(set) var standby: StandbyMode = .no
     /// By number.
     private var databases: [OfDatabase] = Array(repeating: OfDatabase(), count: Database.count)
@@ -89,7 +88,6 @@ package struct Parameters: Equatable, Sendable {
             default: break
             }
         }
-        hasAsyncDatabases = databases.contains { $0.durability == .async }
     }
 }
 

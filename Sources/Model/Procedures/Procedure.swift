@@ -89,7 +89,7 @@ package struct Procedure: Equatable, Sendable {
 }
 
 extension Procedure: WireFormat {
-    /// Set in the byte of `need`, where a node that knows no users refuses it.
+    /// Set in the byte of `need` if `rights` follow.
     private static let rightsFollow: UInt8 = 0x80
     /// Set in the same byte for `Database.zeroInOneSlot`.
     private static let zeroInOneSlot: UInt8 = 0x40

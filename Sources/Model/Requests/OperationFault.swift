@@ -39,8 +39,7 @@ package enum OperationFault: UInt8, Error, Sendable, CaseIterable {
             "the command, script or transaction took too long: split it, or raise script-time-limit; nothing was done"
         case .killed: "Script killed by user with SCRIPT KILL; nothing was done"
         case .damaged: "part of this collection is missing or damaged; DEL removes the key"
-        case .relocationTooLarge:
-            "at most 1 GiB goes to another database in one step, and 262144 keys during an upgrade: move them in parts; nothing was done"
+        case .relocationTooLarge: "at most 1 GiB goes to another database in one step: move the keys in parts; nothing was done"
         case .wrongType: "the key holds a collection, not a string"
         case .notFinite: "increment would produce NaN or Infinity"
         }

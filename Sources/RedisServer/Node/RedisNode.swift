@@ -28,7 +28,7 @@ package final class RedisNode {
     /// The order of connections that have not chosen one.
     var pipelineOrder: PipelineOrder { redirects ? .perKey : clients.pipelineOrder }
     var settings: EffectiveSettings = EffectiveSettings()
-    /// `-cluster-commands yes`. It stands in for the ring setting, which a ring cannot store during its upgrade.
+    /// `-cluster-commands yes`. It applies while the ring has stored no value.
     package var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []

@@ -152,7 +152,6 @@ package final class Supplier: OwnedByReplicator {
             let (run, isLast) = try run(of: replica, after: after)
             pinLog(of: replica, for: member)
             let applied = replica.log.commit
-            sync.counters.entriesSent += UInt64(run.count)
             sync.counters.bytesSent += UInt64(run.payloadBytes)
             return .chunk(
                 entries: run, through: isLast ? nil : run.lastKey, applied: applied,
@@ -192,7 +191,6 @@ package final class Supplier: OwnedByReplicator {
         }
         guard missing.allSatisfy({ isIntact(at: $0.key, in: replica) }) else { return .refused }
         let lacking = names.indices.filter { !ours.contains(names[$0]) }.map(UInt32.init)
-        sync.counters.entriesSent += UInt64(missing.count)
         for item in missing { sync.counters.bytesSent += UInt64(item.key.count + item.entry.value.count) }
         renewPin(of: replica, for: member.node)
         return difference(missing, lacking: lacking, covered, of: replica)

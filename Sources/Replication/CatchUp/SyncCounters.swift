@@ -1,7 +1,6 @@
 /// What catch-up has transferred since the node started.
 package struct SyncCounters: Equatable, Sendable {
     /// Table entries sent to and received from other nodes.
-    package var entriesSent: UInt64 = 0
     package var bytesSent: UInt64 = 0
     package var entriesTaken: UInt64 = 0
     package var bytesTaken: UInt64 = 0

@@ -6,7 +6,7 @@ import TorcProtocol
 protocol InsightReport {
     static var question: InsightQuestion { get }
 
-    /// - Parameter answers: of the nodes that know the question. Their rows are not to be trusted.
+    /// - Parameter answers: of the nodes that have answered. Their rows are not to be trusted.
     init(_ answers: [NodeID: [ReplyRow]])
 
     /// False if the nodes have only just begun to measure, so that it is worth asking again shortly.

@@ -45,7 +45,7 @@ struct LogTail {
         let path: String = log.path(first: segment)
         let head: LogSegment?
         do throws(FileSystem.Failure) {
-            head = LogSegment(head: try FileSystem.readAll(path, from: 0, bytesMax: LogSegment.headBytes))
+            head = LogSegment(head: try FileSystem.readAll(path, bytesMax: LogSegment.headBytes))
         } catch {
             throw .system(error)
         }

@@ -15,8 +15,7 @@ struct PeerDisks {
         set { disks[node] = newValue }
     }
 
-    /// - Parameter life: nil: it does not say which it is.
-    mutating func introduce(_ node: NodeID, life: UInt64?) { arriving[node] = life }
+    mutating func introduce(_ node: NodeID, life: UInt64) { arriving[node] = life }
 
     /// A link to the node of `record` is open.
     mutating func open(_ record: RingRecord) {
