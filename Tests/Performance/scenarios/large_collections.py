@@ -1,5 +1,5 @@
 """Measures large collections in database 1: what a step costs at each size, what others wait meanwhile, whether memory comes
-back, and whether all is there after a join and a kill. docs/design/benchmarks.md explains what is printed."""
+back, and whether all is there after a join and a kill. docs/design/benchmarks.md says how stalls are timed."""
 import argparse
 import concurrent.futures
 import contextlib
