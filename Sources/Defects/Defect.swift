@@ -419,6 +419,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case uniteWithoutTheParts = "unite-without-the-parts"
     /// A donor serves again before the receiver's epoch has ended.
     case thawEarly = "thaw-early"
+    /// Of the invitations to a shard that it does not know yet, a node keeps the last to arrive instead of the latest.
+    case keepLastInvitation = "keep-last-invitation"
     // Long commands
     /// A plain write runs on data that a long command has locked.
     case servePastLongCommands = "serve-past-long-commands"

@@ -7,7 +7,7 @@ import TorcWire
 package final class ConfigurationAdopter: OwnedByReplicator {
     /// The nodes that were asked for their tables since the last tick.
     private var asked: Set<NodeID> = []
-    /// Invitations to shards that this node does not know yet. They are taken up after the next table.
+    /// The latest invitation to each shard that this node does not know yet. They are taken up after the next table.
     private var invitations: [ShardID: (invitation: ShardConfiguration, node: NodeID)] = [:]
 
     package let link: ReplicatorLink
@@ -56,7 +56,12 @@ package final class ConfigurationAdopter: OwnedByReplicator {
         adopt(invitation.configuration, from: node)
         let replica: Replica = replica(invitation.shard)
         guard replica.epoch >= invitation.configuration.epoch else {
-            return invitations[invitation.shard] = (invitation, node)
+            // A former leader's invitation may arrive later, and the present leader invites only once.
+            let kept: Epoch = invitations[invitation.shard]?.invitation.configuration.epoch ?? 0
+            if invitation.configuration.epoch > kept || has(.keepLastInvitation) {
+                invitations[invitation.shard] = (invitation, node)
+            }
+            return
         }
         guard replica.epoch == invitation.configuration.epoch else {
             return spreader.reconcile(replica, epoch: invitation.configuration.epoch, with: node)

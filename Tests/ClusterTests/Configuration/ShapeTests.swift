@@ -96,6 +96,32 @@ final class ShapeTests: XCTestCase {
         ring.nodes.isSilenced = { _ in false }
     }
 
+    /// A node has missed the split. It hears from a part's leader, then from that one's predecessor, and then of the split.
+    private func isInvitedAfterLateInvitation(_ defect: Defect?) throws -> Bool {
+        ring = Self.makeRing(defect)
+        let away = ring.followers[0]
+        ring.nodes.kill(away)
+        join()
+        XCTAssertTrue(ring.nodes.run(until: { shardCounts == [2] }))
+        let table = try XCTUnwrap(ring.leader.node).replicator.configuredReplicas.compactMap(\.shardConfiguration)
+        let earlier = table[1].configuration
+        let later = earlier.successor(members: earlier.members.reversed(), base: earlier.base)
+        let replicator = try XCTUnwrap(ring.nodes.restart(away).node).replicator
+        for configuration in [later, earlier] {
+            replicator.adopter.onLearn(
+                .init(shard: table[1].shard, configuration: configuration), from: configuration.primary.node)
+        }
+        replicator.adopter.onConfigurations(table, from: ring.leader.id)
+        return replicator.replica(table[1].shard).invitedEpoch == later.epoch
+    }
+
+    func test_invitation_toAnUnknownShard_outlastsAnEarlierOneThatArrivesLater() throws {
+        XCTAssertTrue(try isInvitedAfterLateInvitation(nil))
+        #if DEFECTS
+            XCTAssertFalse(try isInvitedAfterLateInvitation(.keepLastInvitation))
+        #endif
+    }
+
     func test_ring_thatGrowsAndShrinks_isOneShardAgainWithAllItsKeys() {
         XCTAssertEqual(shardCounts, [1])
         run("mset {db1}a 1 {db2}b 1")

@@ -34,6 +34,7 @@ package struct DefectHunt: Sendable {
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .keepWaitersAtTransfer,
         .countBelowZero,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
+        .keepLastInvitation,
     ]
 
     package let defect: Defect
