@@ -14,15 +14,17 @@ final class SharedWriteTests: XCTestCase {
     private var token: UInt64 = 5_000
 
     /// Submits the commands in one turn, as a Redis pipeline comes. SET and GET in capitals take their short routes.
-    private func send(_ text: String, to host: TestHost, in ring: DatabaseRing, showsVersions: Bool = false) -> () -> String? {
-        let first = token
+    private func send(
+        _ text: String, to host: TestHost, in ring: DatabaseRing, showsVersions: Bool = false, isOneConnection: Bool = true
+    ) -> () -> String? {
+        var tokens: [UInt64] = []
         ring.nodes.turn(host) { node in
             for line in text.split(separator: ";") {
+                tokens.append(token)
                 submit(line.split(separator: " ").map(String.init), at: node, host, in: ring, showsVersions)
-                token += 1
+                token += isOneConnection ? 1 : 1 << 48
             }
         }
-        let tokens = first..<token
         return {
             let outcomes = tokens.compactMap { host.answers[$0] }
             return outcomes.count == tokens.count ? outcomes.map(Self.text).joined(separator: " ") : nil
@@ -162,11 +164,11 @@ final class SharedWriteTests: XCTestCase {
     }
 
     /// The members get the entry, and its leader dies before it answers.
-    private func repliesAcrossAFailover(_ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
+    private func repliesAcrossAFailover(isOneConnection: Bool, _ change: (inout NodeSettings) -> Void = { _ in }) -> String? {
         let ring = DatabaseRing(change)
         let (leader, member) = (ring.leader, ring.followers[0])
         ring.nodes.intercept = { if case .provisional = $0 { true } else if case .responses = $0 { true } else { false } }
-        let replies = send("incr n; SET k 1; getset k 2; incr n", to: member, in: ring)
+        let replies = send("incr n; SET k 1; getset k 2; incr n", to: member, in: ring, isOneConnection: isOneConnection)
         ring.nodes.run(for: .milliseconds(100))
         XCTAssertNil(replies())
         ring.nodes.kill(leader)
@@ -175,11 +177,17 @@ final class SharedWriteTests: XCTestCase {
         return replies().map { $0 + " " + ring.run("get n") }
     }
 
-    func test_resentWrites_getTheirFirstAnswers() { XCTAssertEqual(repliesAcrossAFailover(), ":1 +OK 1 :2 2") }
+    func test_resentWrites_getTheirFirstAnswers() {
+        for isOneConnection in [true, false] {
+            XCTAssertEqual(repliesAcrossAFailover(isOneConnection: isOneConnection), ":1 +OK 1 :2 2")
+        }
+    }
 
     #if DEFECTS
+        /// Within one connection they would be refused as overtaken by the last, whose id is kept.
         func test_resentWrites_withTheMutant_runTwice() {
-            XCTAssertEqual(repliesAcrossAFailover { $0.replication.defect = .forgetSharedRequestIDs }, ":3 +OK 1 :2 3")
+            let replies = repliesAcrossAFailover(isOneConnection: false) { $0.replication.defect = .forgetSharedRequestIDs }
+            XCTAssertEqual(replies, ":3 +OK 1 :2 3")
         }
 
         func test_read_withTheMutant_overtakesOwnWrites() {
