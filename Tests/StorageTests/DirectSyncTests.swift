@@ -55,7 +55,7 @@ final class DirectSyncTests: XCTestCase {
 
     private func assertAllAreThere(line: UInt = #line) throws {
         let copy = try TemporaryFolder()
-        try FileManager.default.copyItem(atPath: folder.file("db"), toPath: copy.file("db"))
+        try copy.copy(["db"], ofOpenStoreAt: folder.path)
         let reopened = try DiskStore(path: copy.file("db"), policy: .never, tuning: .tiny, wake: {})
         defer { reopened.close() }
         XCTAssertEqual(try reopened.entries(of: slot(1), bytesMax: 1 << 20).count, Int(count), line: line)

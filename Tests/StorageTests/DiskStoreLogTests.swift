@@ -191,9 +191,7 @@ final class DiskStoreLogTests: XCTestCase {
             last = store.commit(mustSync: false)
         }
         waitUntil("all is durable") { store.durable == last }
-        for part in ["db", "log"] {
-            try FileManager.default.copyItem(atPath: folder.file(part), toPath: copy.file(part))
-        }
+        try copy.copy(["db", "log"], ofOpenStoreAt: folder.path)
         try? FileManager.default.removeItem(atPath: copy.file("db/LOCK"))
         let after = try DiskStore(path: copy.path, mustExist: true, policy: .always, tuning: tuning, wake: {})
         defer { after.close() }

@@ -88,7 +88,7 @@ final class ExpiryIndexTests: XCTestCase {
         for number in 400..<500 { first.remove(key: key(number), in: slot(1)) }
         _ = first.commit(mustSync: false)
         XCTAssertEqual(first.stored, 0)
-        for name in ["db", "log"] { try FileManager.default.copyItem(atPath: folder.file(name), toPath: copy.file(name)) }
+        try copy.copy(["db", "log"], ofOpenStoreAt: folder.path)
         first.close()
         try FileManager.default.createDirectory(atPath: copy.file("db/expiries"), withIntermediateDirectories: false)
         try Data("torn".utf8).write(to: URL(fileURLWithPath: copy.file("db/expiries/CURRENT")))

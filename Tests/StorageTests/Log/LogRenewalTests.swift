@@ -35,7 +35,7 @@ final class LogRenewalTests: XCTestCase {
     /// The folder as a power cut leaves it: of `unsynced`, bytes of the first segment, only what was written again is there.
     private func powerCut(_ path: String, losing unsynced: Range<Int>, but kept: [Range<Int>]) throws -> TemporaryFolder {
         let after = try TemporaryFolder()
-        for part in ["db", "log"] { try FileManager.default.copyItem(atPath: "\(path)/\(part)", toPath: after.file(part)) }
+        try after.copy(["db", "log"], ofOpenStoreAt: path)
         let segment = after.file("log/\(LogSegment.name(first: 1))")
         var bytes = try FileSystem.readAll(segment)
         for place in unsynced where !kept.contains(where: { $0.contains(place) }) { bytes[place] = 0 }
