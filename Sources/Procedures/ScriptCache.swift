@@ -42,6 +42,8 @@ package final class ScriptCache {
     /// As scripts are named: clients may write the digits in upper case.
     package static func normal(_ sha: ArraySlice<UInt8>) -> [UInt8] { sha.map { (0x41...0x46).contains($0) ? $0 | 0x20 : $0 } }
 
+    package static func sha(of text: UnsafeRawBufferPointer) -> [UInt8] { Lua.sha(of: ArraySlice(text)) }
+
     package func find(sha: ArraySlice<UInt8>) -> Item? {
         if let latest, sha.withUnsafeBytes({ latest.script.sha.withUnsafeBytes($0.isSame) }) { return latest }
         let sha = Self.normal(sha)
@@ -64,7 +66,7 @@ package final class ScriptCache {
     /// The script that a word of a command is or names, if it has run.
     package func proven(_ word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
         let isLatest = latest.map { (kind.isBySHA ? $0.script.sha : $0.script.text).withUnsafeBytes(word.isSame) } ?? false
-        let item = isLatest ? latest : find(sha: kind.isBySHA ? ArraySlice(word) : Lua.sha(of: ArraySlice(word))[...])
+        let item = isLatest ? latest : find(sha: kind.isBySHA ? ArraySlice(word) : Self.sha(of: word)[...])
         return item?.hasRun == true ? item?.script : nil
     }
 

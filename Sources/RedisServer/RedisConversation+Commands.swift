@@ -30,6 +30,7 @@ extension RedisConversation {
         var writer = RESPWriter(session.version)
         let step = session.take(command, at: clients.ring?.time ?? now, &writer)
         if step.isWork { hasSentWork = true }
+        if case .script = step { command.withWord(1, retries.note(script:)) }
         if let tracker { track(step, of: command, for: tracker) }
         ahead.database = session.database
         redis.counters.take(session.lastCommand, isRejected: session.hasRejected)

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcConnections
 import TorcModel
+import TorcProcedures
 import TorcProtocol
 import TorcRedis
 import TorcUV
@@ -11,6 +12,8 @@ import TorcUV
 /// timeouts, and some resend a whole pipeline. So:
 /// - Only the last command that a client has sent gets `TRYAGAIN`. Any other gets `UNAVAILABLE`.
 /// - Once a pipeline has waited out one deadline, its remaining commands fail at once instead of each waiting for another.
+/// - django-redis takes any error of its increment script for an overflow, and falls back to GET and SET, which loses concurrent
+///   increments. So that script's connection is closed instead.
 final class RetryGuard {
     /// A `TRYAGAIN` that waits to see whether more of its pipeline arrives.
     private struct HeldRefusal {
@@ -27,6 +30,10 @@ final class RetryGuard {
     private static let inputAgeMax: UInt64 = 1_000
     /// A connection that is not being read has more of its pipeline in the kernel. This is the time for reading it, in milliseconds.
     private static let backlogTime: UInt64 = 250
+    /// The SHA-1s of that script's two forms by their lengths, the same in django-redis 4.12 to 7.0.
+    private static let incrementScripts: [(size: Int, sha: String)] = [
+        (240, "f4a7da3e5d8ea3b46642af08427151cae0190400"), (87, "4d15273b16b10c15e1d9202cbe93c959ab7d250b"),
+    ]
 
     /// The owner.
     private unowned(unsafe) let conversation: RedisConversation
@@ -35,6 +42,8 @@ final class RetryGuard {
     private var shedRead: UInt64 = 0
     /// Input that is read before this time of the loop is shed too.
     private var shedUntil: UInt64 = 0
+    /// The sequence number of the latest increment script.
+    private var incrementSequence: UInt64?
 
     init(of conversation: RedisConversation) { self.conversation = conversation }
 
@@ -43,10 +52,19 @@ final class RetryGuard {
 
     func close() { heldRefusal.take()?.timer.close() }
 
+    /// Call this before the script's command gets its sequence number.
+    func note(script text: UnsafeRawBufferPointer) {
+        for known in Self.incrementScripts
+        where known.size == text.count && ScriptCache.sha(of: text).elementsEqual(known.sha.utf8) {
+            if conversation.answers.isEmpty { incrementSequence = conversation.answers.tail }
+        }
+    }
+
     /// Handles a request that the ring could not serve.
     /// - Returns: whether the request is answered.
     @inline(never)
     func fail(_ open: RedisConversation.Open, _ sequence: UInt64, with outcome: Outcome) -> Bool {
+        if sequence == incrementSequence, closeInsteadOfFailing(open, sequence) { return true }
         shedOverdueInput()
         let fault = RedisFault(ofProcedure: outcome)
         guard fault.isRetryable else { return false }
@@ -60,6 +78,18 @@ final class RetryGuard {
         return true
     }
 
+    /// A pipeline gets its errors as usual, since its client may resend all of it after a close.
+    private func closeInsteadOfFailing(_ open: RedisConversation.Open, _ sequence: UInt64) -> Bool {
+        guard conversation.answers.count == 1, !conversation.hasUntakenInput else { return false }
+        if case .series(let series) = open {
+            guard series.procedure.commands.count == 1 else { return false }
+            if conversation.job === series { conversation.job = nil }
+        }
+        conversation.answers.answer(sequence) { _, _ in }
+        connection?.end()
+        return true
+    }
+
     /// Answers an open request with `TRYAGAIN` if that is safe, and else with `UNAVAILABLE`.
     func refuse(_ sequence: UInt64, retryable fault: RedisFault) {
         guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: nil) }
@@ -69,6 +99,7 @@ final class RetryGuard {
 
     /// The same for the latest command, which has no open request.
     func refuse(retryable fault: RedisFault, command: Int?) {
+        guard conversation.answers.tail != incrementSequence else { return connection?.end() ?? () }
         if conversation.session.muting == .none { hold(fault, command: command) }
     }
 

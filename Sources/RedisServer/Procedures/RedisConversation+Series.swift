@@ -109,6 +109,7 @@ extension RedisConversation {
     }
 
     func provenScript(named word: UnsafeRawBufferPointer, _ kind: ScriptCommand) -> Script? {
+        retries.note(script: word)
         let script: Script? =
             kind.isFunction
             ? currentFunctions?.proven(word)
