@@ -22,7 +22,8 @@ struct CrossSlotRequest {
     var mayShare: Bool {
         guard let procedure, mayVote, !procedure.commitsAlone else { return false }
         // A script's source does not count: it stays on this node, and job queues use long scripts.
-        return procedure.expectations.isEmpty && procedure.commands.reduce(0) { $0 + $1.size } <= Self.sharedBytesMax
+        let watchedBytes: Int = procedure.expectations.reduce(0) { $0 + $1.key.count }
+        return procedure.commands.reduce(watchedBytes) { $0 + $1.size } <= Self.sharedBytesMax
     }
 
     /// A failed retry is reported as unknown, because an earlier attempt may have succeeded.

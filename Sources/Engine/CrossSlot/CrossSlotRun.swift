@@ -69,7 +69,7 @@ package final class CrossSlotRun {
     private var now: Timestamp = Timestamp(milliseconds: 0)
 
     /// - Parameters:
-    ///   - operations: procedures, or one batch. Several run one after the other, and must have no WATCH.
+    ///   - operations: procedures, or one batch. Several run one after the other.
     ///   - firstSlots: one for each operation. They are reserved in any case.
     package init(_ operations: [Operation], firstSlots: [Slot], for owner: TransactionID, seed: UInt64, _ settings: Settings) {
         (self.operations, self.firstSlots, self.settings) = (operations, firstSlots, settings)
@@ -118,7 +118,7 @@ package final class CrossSlotRun {
         view.begin(in: firstSlots[0], at: now)
         defer { view.draft.end() }
         let progress: Progress = run(with: runner)
-        if case .ready(let plan) = progress, plan.answers.allSatisfy(\.isApplied) { return progress }
+        if case .ready(let plan) = progress, plan.answers.allSatisfy(isPartOfPlan) { return progress }
         view.draft.isVoid = true
         return progress
     }
@@ -127,7 +127,7 @@ package final class CrossSlotRun {
         guard !fetched.tickets.isEmpty else { return needDeclaredKeys(by: runner) }
         guard fetchedBytes <= Self.fetchedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var answers: [WriteAnswer] = []
-        for (operation, slot) in zip(operations, firstSlots) where answers.last?.isApplied != false {
+        for (operation, slot) in zip(operations, firstSlots) where answers.last.map(isPartOfPlan) != false {
             answers.append(compute(operation, in: slot, with: runner))
         }
         guard !isGuess else {
@@ -135,7 +135,7 @@ package final class CrossSlotRun {
             return needMisses()
         }
         guard !view.hasOverrun else { return .overran }
-        if let last = answers.last, !last.isApplied { return refusal(last) }
+        if let last = answers.last, !isPartOfPlan(last) { return refusal(last) }
         guard operations.contains(where: \.isWrite) else { return .ready(Plan(answers: answers, readSlots: view.readSlots)) }
         guard view.draft.changedBytes <= view.draft.changedBytesMax else { return refusal(.refused(.procedureTooLarge)) }
         var splitter: EffectSplitter = EffectSplitter(view, changesMax: settings.changesMax)
@@ -146,6 +146,15 @@ package final class CrossSlotRun {
             Plan(
                 answers: answers, effects: effects, events: view.draft.events ?? [], readSlots: view.readSlots,
                 hotPages: splitter.hotPages))
+    }
+
+    /// A procedure with a broken WATCH has not begun, so the others can go on without it.
+    private func isPartOfPlan(_ answer: WriteAnswer) -> Bool {
+        switch answer {
+        case .written, .batch: true
+        case .aborted: operations.count > 1
+        case .conflict, .refused: false
+        }
     }
 
     private func needMisses() -> Progress {
@@ -175,10 +184,7 @@ package final class CrossSlotRun {
             let database: Database = procedure.database
             keys += runner.declaredKeys(of: procedure, in: settings.layout)
             keys += procedure.expectations.map { (database.key(of: $0.key), database) }
-            for (item, position) in zip(procedure.expectations, procedure.watchedAt) {
-                let since: Version = if case .version(let version) = item.write.condition { version } else { position }
-                view.miss(in: database.slot(of: item.key)) { $0.watches.append(SlotFetch.Watch(key: item.key, position: since)) }
-            }
+            for watch in procedure.watches { view.miss(in: database.slot(of: watch.key)) { $0.watches.append(watch) } }
         }
         var seen: [Database: Set<[UInt8]>] = [:]
         // The command that names any other key fails by itself.
@@ -202,10 +208,25 @@ package final class CrossSlotRun {
             return batch.run(items)
         }
         guard procedure.expectations.allSatisfy(isKey) else { return .refused(.otherSlot) }
-        // For a collection, `isWatchBroken` decides.
+        // For a collection, `isBroken` decides.
         let unmet: WriteAnswer? = batch.unmet(procedure.expectations) { view.draft.outdatedVersion(of: $0) != nil }
-        if let answer = unmet ?? (fetched.isWatchBroken ? .aborted(at: 0, .conflict(.nothing)) : nil) { return answer }
+        if let unmet { return unmet }
+        guard !procedure.watches.contains(where: isBroken) else { return .aborted(at: 0, .conflict(.nothing)) }
         do { return .written(.reply(try runner.run(procedure, on: view))) } catch { return .refused(error) }
+    }
+
+    /// Whether the key has been written at its leader, or by an earlier operation of this run.
+    private func isBroken(_ watch: SlotFetch.Watch) -> Bool {
+        fetched.brokenWatches.contains(watch) || view.draft.entry(watch.key).cell.pointee.state.isChanged
+    }
+}
+
+extension Procedure {
+    fileprivate var watches: [SlotFetch.Watch] {
+        zip(expectations, watchedAt).map { item, position in
+            let since: Version = if case .version(let version) = item.write.condition { version } else { position }
+            return SlotFetch.Watch(key: item.key, position: since)
+        }
     }
 }
 
@@ -219,14 +240,5 @@ extension FetchAnswer {
     package var bytes: Int {
         func add(_ sum: Int, _ item: Item) -> Int { sum + 64 + item.name.count + (item.entry?.value.count ?? 0) }
         return items.reduce(walked.reduce(0, add), add)
-    }
-}
-
-extension WriteAnswer {
-    fileprivate var isApplied: Bool {
-        switch self {
-        case .written, .batch: true
-        case .conflict, .refused, .aborted: false
-        }
     }
 }

@@ -38,7 +38,7 @@ final class FetchedSlots {
     private var arrivingCensuses: [Database: FetchAnswer.Census] = [:]
     /// Of single slots. A span's ticket stands for none of its slots.
     private(set) var tickets: [Slot: Version] = [:]
-    private(set) var isWatchBroken: Bool = false
+    private(set) var brokenWatches: Set<SlotFetch.Watch> = []
     private(set) var cut: UInt64 = 0
 
     subscript(name: [UInt8], in slot: Slot) -> FetchAnswer.Item? { items[Record(slot: slot, name: name)] }
@@ -47,7 +47,7 @@ final class FetchedSlots {
     func add(_ answer: FetchAnswer, to fetch: SlotFetch, from slot: Slot) {
         if fetch.span == nil { tickets[slot] = answer.ticket }
         cut = max(cut, answer.cut)
-        isWatchBroken = isWatchBroken || answer.isWatchBroken
+        brokenWatches.formUnion(answer.brokenWatches)
         for item in answer.items {
             if Space(of: item.name, in: slot) == .pages { add(page: item, from: slot) } else { add(key: item, slot, answer.time) }
         }

@@ -93,11 +93,7 @@ extension SlotFetch: WireFormat {
         writer.write(keys: names)
         writer.write(wantsLongValues)
         writer.write(isBrief)
-        writer.write(UInt32(watches.count))
-        for watch in watches {
-            writer.write(watch.key)
-            writer.write(watch.position)
-        }
+        writer.write(watches)
         writer.write(after)
         switch walk {
         case nil: writer.write(UInt8(0))
@@ -126,9 +122,7 @@ extension SlotFetch: WireFormat {
         ticket = try reader.readOptional()
         names = try reader.readKeys()
         (wantsLongValues, isBrief) = try (reader.readBool(), reader.readBool())
-        for _ in 0..<(try reader.readCount(elementBytesMin: 12)) {
-            watches.append(try Watch(key: reader.readBytes(max: Limits.nameBytesMax), position: reader.read()))
-        }
+        watches = try reader.readArray(elementBytesMin: 12)
         after = try reader.readOptionalKey()
         switch try reader.readUInt8() {
         case 0: break
@@ -168,7 +162,7 @@ extension FetchAnswer: WireFormat {
         writer.write(cut)
         writer.write(shortage.map { Array($0.utf8) })
         writer.write(memoryRefusal.map { Array($0.utf8) })
-        writer.write(isWatchBroken)
+        writer.write(brokenWatches)
         writer.write(items)
         writer.write(walked)
         writer.write(after)
@@ -190,7 +184,7 @@ extension FetchAnswer: WireFormat {
         (ticket, cut) = try (reader.read(), reader.readUInt64())
         shortage = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
         memoryRefusal = try reader.readOptionalKey().map { String(decoding: $0, as: UTF8.self) }
-        isWatchBroken = try reader.readBool()
+        brokenWatches = try reader.readArray(elementBytesMin: 12)
         items = try reader.readArray(elementBytesMin: 6)
         walked = try reader.readArray(elementBytesMin: 6)
         after = try reader.readOptionalKey()
@@ -198,5 +192,16 @@ extension FetchAnswer: WireFormat {
         for index in items.indices where try reader.readBool() {
             items[index].use = try KeyUse(idleMilliseconds: reader.readUInt64(), frequency: reader.readUInt8())
         }
+    }
+}
+
+extension SlotFetch.Watch: WireFormat {
+    package func write(to writer: inout ByteWriter) {
+        writer.write(key)
+        writer.write(position)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodeError) {
+        try self.init(key: reader.readBytes(max: Limits.nameBytesMax), position: reader.read())
     }
 }

@@ -37,8 +37,8 @@ package struct FetchAnswer: Equatable, Sendable {
     package var shortage: String?
     /// Set if the database of a fetched key is over its `maxmemory`, which some scripts may ignore.
     package var memoryRefusal: String?
-    /// True if a watched key came and went.
-    package var isWatchBroken: Bool = false
+    /// The watches of the fetch whose keys have been written since.
+    package var brokenWatches: [SlotFetch.Watch] = []
     /// One for each of the first names, as far as the answer has room.
     package var items: [Item] = []
     /// What the walk has found.

@@ -1,7 +1,7 @@
 /// The entries that a cross-slot transaction needs of one slot, or of a span of slots.
 package struct SlotFetch: Equatable, Sendable {
     /// A key under WATCH that was missing when the slot stood at `position`.
-    package struct Watch: Equatable, Sendable {
+    package struct Watch: Hashable, Sendable {
         package let key: [UInt8]
         package let position: Version
 

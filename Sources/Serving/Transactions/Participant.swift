@@ -111,7 +111,7 @@ final class Participant: ReplicatorAccess {
             answer.memoryRefusal = fetch.databases(in: slot).lazy.compactMap(memory.refusal).first
         }
         if !has(.ignoreCuts) { answer.cut = backupCuts.latestCut }
-        answer.isWatchBroken = fetch.watches.contains { watchHistory.wasThere($0.key, since: $0.position, in: slot) }
+        answer.brokenWatches = fetch.watches.filter { watchHistory.wasThere($0.key, since: $0.position, in: slot) }
         var bytes: Int = 0
         for name in fetch.names {
             guard bytes < Limits.piecePayloadMax else { break }
