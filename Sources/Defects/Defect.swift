@@ -200,8 +200,10 @@ package enum Defect: String, CaseIterable, Sendable {
     case leaveWaitersBehind = "leave-waiters-behind"
     /// Commands on a key do not wait for the blocked clients that have been woken for it.
     case overtakeWaiters = "overtake-waiters"
-    /// A leader does not pass its waiters to its successor.
-    case keepWaitersAtTransfer = "keep-waiters-at-transfer"
+    /// A new leader serves before the blocked clients have been queued there.
+    case skipRollCall = "skip-roll-call"
+    /// Groups of transactions on hot keys break up as soon as any others do.
+    case splitContendedGroups = "split-contended-groups"
     /// Progress of later requests keeps an older one from timing out.
     case waitBehindLaterRequests = "wait-behind-later-requests"
 

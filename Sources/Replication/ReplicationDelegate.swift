@@ -18,6 +18,8 @@ package protocol ReplicationDelegate: AnyObject {
     /// The entry that was being computed has met a corrupt record. Its version will go to another entry.
     func onEntryDiscarded(in replica: Replica)
     func onStepDown(from leadership: Leadership)
+    /// Return true to put off serving as a new leader, and call `Replicator.attend` when it may begin.
+    func delaysOpening(of replica: Replica) -> Bool
     /// Return true to put off a planned change, and call `Replicator.step` when it may go ahead.
     func delaysTransfer(of replica: Replica) -> Bool
     /// False while the shard has state that spans its slots, so that it can neither split nor merge.

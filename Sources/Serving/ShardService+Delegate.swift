@@ -42,6 +42,8 @@ extension ShardService: ReplicationDelegate {
         votes.onStepDown(from: replica)
     }
 
+    package func delaysOpening(of replica: Replica) -> Bool { rollCall.isUnderWay(in: replica) }
+
     /// The next leader would have to run a long command from the start.
     package func delaysTransfer(of replica: Replica) -> Bool {
         let commands: [LongCommand] = lockTable.longCommands(in: replica)
@@ -85,10 +87,7 @@ extension ShardService: ReplicationDelegate {
     package func onLeaderChange() { keyEvents.noteChangeOfLeader() }
     package func onFailover() { if keyEvents.notesEvents { keyEvents.onEventsLost() } }
 
-    package func onNewEpoch(of replica: Replica) {
-        blockedClients.onNewEpoch(of: replica)
-        admission.resume(replica)
-    }
+    package func onNewEpoch(of replica: Replica) { admission.resume(replica) }
 
     package func onFollow(_ replica: Replica) { if memory.notesAccesses { accesses.noteFollowing(replica) } }
 
@@ -132,6 +131,7 @@ extension ShardService: ReplicationDelegate {
     package func onSessionClosed(with node: NodeID) {
         responder.onSessionClosed(with: node)
         blockedClients.forgetWaiters(of: node)
+        rollCall.onSessionClosed(with: node)
         reservations.endAll(of: node)
         votes.onSessionClosed(with: node)
     }

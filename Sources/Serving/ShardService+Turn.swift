@@ -26,6 +26,7 @@ extension ShardService {
         parking.onTick()
         overtakenWrites.onTick()
         blockedClients.onTick()
+        rollCall.onTick()
         executor.onTick()
         if keyEvents.areAnyPending { keyEvents.publish() }
         readPath.onTick()

@@ -54,6 +54,7 @@ package final class ShardService {
     let viewSources: ViewSources
     let writeSets: WriteSets
     let executor: Executor
+    let rollCall: RollCall
     let waker: Waker
     package let expirer: Expirer
     let lineages: Lineages
@@ -126,7 +127,8 @@ package final class ShardService {
         executor = Executor(
             replicator, config, lockTable, runState, snapshots, responder, cold, watchHistory, blockedClients, heldKeyRules,
             clearance, evictor, memory, keyLocks, writeSets)
-        waker = Waker(replicator, runState, responder, blockedClients, clearance, writeSets)
+        rollCall = RollCall(replicator)
+        waker = Waker(replicator, runState, responder, blockedClients, clearance, writeSets, rollCall)
         expirer = Expirer(
             replicator, config, runState, keyspace, keyEvents, blockedClients, clearance, collector, flushCollector, upkeep,
             slotLocks, writeSets)

@@ -21,8 +21,12 @@ package enum WaiterMessage: Equatable, Sendable {
     case leave(UInt64)
     /// From the leader: it is worth another try.
     case wake(UInt64)
-    /// From a leader to its successor.
-    indirect case inherit(Registration, of: NodeID)
+    /// To all nodes, once on each link: clients block at this node, so new leaders must ask it.
+    case hasWaiters
+    /// From a new leader, which serves once the waiters of its shard are registered.
+    indirect case rollCall(Configuration)
+    /// The answer. The node's registrations for that epoch have gone before it.
+    case registered(ShardID, Epoch)
 }
 
 extension WaiterMessage.Registration: WireFormat {
@@ -53,10 +57,14 @@ extension WaiterMessage: WireFormat {
         case .wake(let number):
             writer.write(UInt8(3))
             writer.write(number)
-        case .inherit(let registration, let node):
-            writer.write(UInt8(4))
-            writer.write(registration)
-            writer.write(node)
+        case .hasWaiters: writer.write(UInt8(4))
+        case .rollCall(let configuration):
+            writer.write(UInt8(5))
+            writer.write(configuration)
+        case .registered(let shard, let epoch):
+            writer.write(UInt8(6))
+            writer.write(shard)
+            writer.write(epoch)
         }
     }
 
@@ -65,7 +73,9 @@ extension WaiterMessage: WireFormat {
         case 1: self = .wait(try reader.read())
         case 2: self = .leave(try reader.readUInt64())
         case 3: self = .wake(try reader.readUInt64())
-        case 4: self = try .inherit(reader.read(), of: reader.read())
+        case 4: self = .hasWaiters
+        case 5: self = .rollCall(try reader.read())
+        case 6: self = try .registered(reader.read(), reader.readUInt32())
         default: throw .invalid("word of a waiter")
         }
     }

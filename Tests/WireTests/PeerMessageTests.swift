@@ -112,7 +112,7 @@ final class PeerMessageTests: XCTestCase {
                     writes: [nil, Slot(key: [1])].map { .init(number: 4, id: RequestID(origin: 5, number: 6), slot: $0) })),
             .sentAt(Instant(microseconds: 1 << 50)),
             .waiter(.wait(.init(3, in: Slot(key: [1]), since: .zero, [Wait.Line(name: [1], purpose: [2])], toTry: .inquiry()))),
-            .waiter(.inherit(.init(4, in: Slot(key: [2]), since: .zero, [], toTry: .inquiry()), of: member.node)),
+            .waiter(.hasWaiters), .waiter(.rollCall(configuration)), .waiter(.registered(configuration.shard, 7)),
             .repairQuery(number: 4),
             .repairReport(
                 number: 4,

@@ -18,8 +18,6 @@ final class Continuation {
         /// Orders the waiter in its queues.
         let since: Version
         var registration: Registration?
-        /// A leader that has inherited this waiter and woken it. It must be told when the command ends.
-        var heir: NodeID?
 
         init(in slot: Slot, number: UInt64, since: Version) { (self.slot, self.number, self.since) = (slot, number, since) }
     }
@@ -31,8 +29,9 @@ final class Continuation {
     var consistency: Consistency
     /// The next request to send.
     var procedure: Procedure
-    /// Nil unless the command is waiting now.
-    var queues: [Wait.Line]?
+    var queues: [Wait.Line] = []
+    /// False while an attempt is due or in flight.
+    var isWaiting: Bool = false
     var waiters: [Waiter] = []
     /// When the leader or the majority of one of its slots became unreachable.
     var cutOffSince: Instant?

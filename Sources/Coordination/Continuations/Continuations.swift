@@ -28,6 +28,10 @@ final class Continuations: CoordinatorPart {
     /// Tokens by deadline, so that a tick visits only the overdue ones.
     private var buckets: [UInt64: Set<UInt64>] = [:]
     private var nextBucket: UInt64 = 0
+    /// True once a command has blocked here. New leaders then ask this node for its waiters.
+    private var answersRollCalls: Bool = false
+    /// The roll calls whose epochs this node has not taken up yet.
+    private var rollCalls: [(configuration: Configuration, leader: NodeID)] = []
 
     private var replies: any Replies { coordinator.replies }
     var isAnyDue: Bool { !woken.isEmpty || !unfinished.isEmpty }
@@ -40,9 +44,27 @@ final class Continuations: CoordinatorPart {
 
     func onLinkChanged() { mayBeMisplaced = true }
 
-    /// Queues the waiters of these slots again at once, so that they are ahead of the pushes that are being resent.
+    func onSessionOpened(with node: NodeID) {
+        onLinkChanged()
+        if answersRollCalls { replicator.send(.waiter(.hasWaiters), to: node) }
+    }
+
+    /// Queues the waiters of these slots again at once, so that they are ahead of the pushes that are being resent. A waiter whose attempt is
+    /// under way needs its promise at the new leader too.
     func onReconfigured(_ slots: SlotSet) {
         if !items.isEmpty { registerAgain { $0.waiters.contains { slots.contains($0.slot) } } }
+        for call in exchange(&rollCalls, with: []) { answerRollCall(for: call.configuration, from: call.leader) }
+    }
+
+    /// A shard that has split or merged is known only after another exchange with the leader.
+    fileprivate func answerRollCall(for configuration: Configuration, from leader: NodeID) {
+        let shard: ShardID = configuration.shard
+        guard replicator.replica(shard).epoch >= configuration.epoch, !replicator.isReconfigured(shard) else {
+            rollCalls.removeAll { $0.configuration.shard == shard && $0.configuration.epoch <= configuration.epoch }
+            return rollCalls.append((configuration, leader))
+        }
+        registerMisplaced()
+        replicator.send(.waiter(.registered(shard, configuration.epoch)), to: leader)
     }
 
     /// Answers the client, unless the reply says to block or to fetch another piece.
@@ -66,6 +88,7 @@ final class Continuations: CoordinatorPart {
         switch next {
         case .wait(let wait):
             (item.procedure.commands, item.procedure.manner, item.queues) = ([wait.command], .woken(token), wait.lines)
+            item.isWaiting = true
             if item.isCancelled { endWaiting(token) } else { register(item, afterAttempt: true) }
         case .rest(let rest):
             let piece = outcome.resp ?? []
@@ -96,6 +119,11 @@ final class Continuations: CoordinatorPart {
     private func begin(_ item: Continuation, _ next: ProcedureReply.Sequel, _ outcome: Outcome, _ positions: [Slot: Version]) {
         items[item.token] = item
         guard case .wait(let wait) = next else { return }
+        if !exchange(&answersRollCalls, with: true) {
+            for node in [replicator.me.node] + replicator.peers.known where replicator.peers[node]?.isGateway != true {
+                replicator.send(.waiter(.hasWaiters), to: node)
+            }
+        }
         var since: Version = .zero
         if case .written(let version, _, _) = outcome, positions.isEmpty { since = version }
         let slots: [Slot] = Set(wait.lines.map { item.procedure.database.slot(of: $0.name) }).sorted()
@@ -122,10 +150,7 @@ final class Continuations: CoordinatorPart {
             buckets[bucket]?.remove(item.token)
             if buckets[bucket]?.isEmpty == true { buckets[bucket] = nil }
         }
-        for waiter in item.waiters {
-            withdraw(waiter)
-            if let heir = waiter.heir { replicator.send(.waiter(.leave(waiter.number)), to: heir) }
-        }
+        item.waiters.forEach(withdraw)
         replies.complete(item.token, with: outcome, servedBy: node)
     }
 
@@ -155,7 +180,7 @@ final class Continuations: CoordinatorPart {
     fileprivate func endWaiting(_ token: UInt64) {
         guard let item = items[token] else { return abandoned[token] = replicator.now }
         item.isCancelled = true
-        if item.queues != nil { endWithNull(item) }
+        if item.isWaiting { endWithNull(item) }
     }
 
     fileprivate func giveBack(_ procedure: Procedure, in slot: Slot, triesLeft: Int) {
@@ -179,19 +204,14 @@ final class Continuations: CoordinatorPart {
         end(item, with: Outcome(reply: item.procedure.version.nullArray.withUTF8Buffer { Array($0) }), replicator.me.node)
     }
 
-    /// A leader may have inherited the waiter, so it has to be told when that has ended.
-    fileprivate func onWake(_ number: UInt64, from leader: NodeID) {
-        guard let item = items[tokens[number] ?? number] else { return replicator.send(.waiter(.leave(number)), to: leader) }
-        if let waiter = item.waiters.first(where: { $0.number == number }), waiter.registration?.node != leader {
-            waiter.heir = leader
-        }
-        wake(item, by: number)
+    fileprivate func onWake(_ number: UInt64) {
+        if let item = items[tokens[number] ?? number] { wake(item, by: number) }
     }
 
     private func wake(_ item: Continuation, by number: UInt64) {
-        guard item.queues != nil else { return }
+        guard item.isWaiting else { return }
         item.procedure.manner = .woken(number)
-        (item.queues, item.cutOffSince) = (nil, nil)
+        (item.isWaiting, item.cutOffSince) = (false, nil)
         woken.append(item)
     }
 
@@ -208,7 +228,6 @@ final class Continuations: CoordinatorPart {
 
     /// - Parameter afterAttempt: if true, waiters that stayed queued are sent again, so that they can be woken again.
     private func register(_ item: Continuation, afterAttempt: Bool = false) {
-        guard let queues = item.queues else { return }
         for waiter in item.waiters {
             guard case let registration = currentRegistration(for: waiter.slot),
                 registration != waiter.registration || afterAttempt
@@ -216,12 +235,13 @@ final class Continuations: CoordinatorPart {
             if registration?.node != waiter.registration?.node { withdraw(waiter) }
             waiter.registration = registration
             guard let registration else { continue }
-            let own: [Wait.Line] = item.waiters.count == 1 ? queues : queues.filter { Slot(key: $0.name) == waiter.slot }
+            let own: [Wait.Line] =
+                item.waiters.count == 1 ? item.queues : item.queues.filter { Slot(key: $0.name) == waiter.slot }
             replicator.send(
                 .waiter(.wait(.init(waiter.number, in: waiter.slot, since: waiter.since, own, toTry: item.procedure))),
                 to: registration.node)
         }
-        guard item.waiters.contains(where: { $0.registration == nil || !reachesMajority(of: $0.slot) }) else {
+        guard item.isWaiting, item.waiters.contains(where: { $0.registration == nil || !reachesMajority(of: $0.slot) }) else {
             return item.cutOffSince = nil
         }
         mayBeMisplaced = true
@@ -255,14 +275,17 @@ final class Continuations: CoordinatorPart {
         if !abandoned.isEmpty {
             abandoned = abandoned.filter { now.since($1) < replicator.settings.requestTimeout * 2 }
         }
-        if exchange(&mayBeMisplaced, with: false) {
-            registerAgain { $0.cutOffSince != nil || $0.waiters.contains(where: isMisplaced) }
-        }
+        registerMisplaced()
+    }
+
+    private func registerMisplaced() {
+        guard exchange(&mayBeMisplaced, with: false) else { return }
+        registerAgain { $0.isWaiting && ($0.cutOffSince != nil || $0.waiters.contains(where: isMisplaced)) }
     }
 
     private func registerAgain(where isAffected: (Continuation) -> Bool) {
         guard !replicator.has(.leaveWaitersBehind) else { return }
-        let misplaced: [Continuation] = items.values.filter { $0.queues != nil && isAffected($0) }
+        let misplaced: [Continuation] = items.values.filter(isAffected)
         func rank(_ item: Continuation) -> (Version, UInt64) { (item.waiters.first?.since ?? .zero, item.token) }
         for item in misplaced.sorted(by: { rank($0) < rank($1) }) { register(item) }
     }
@@ -274,10 +297,15 @@ extension Coordinator {
     /// Pushes back the elements that were popped for a client that is gone.
     package func giveBack(_ procedure: Procedure, in slot: Slot) { continuations.giveBack(procedure, in: slot, triesLeft: 30) }
     /// True if the command is blocked and has no attempt in flight.
-    package func isWaiting(_ token: UInt64) -> Bool { continuations.items[token]?.queues != nil }
+    package func isWaiting(_ token: UInt64) -> Bool { continuations.items[token]?.isWaiting == true }
     /// True if the command's first attempt found nothing. Another may be in flight.
     package func hasBlocked(_ token: UInt64) -> Bool { continuations.items[token]?.procedure.wokenWaiter != nil }
-    package func onWake(_ number: UInt64, from leader: NodeID) { continuations.onWake(number, from: leader) }
+    package func onWake(_ number: UInt64) { continuations.onWake(number) }
+
+    package func onRollCall(for configuration: Configuration, from leader: NodeID) {
+        replicator.adopter.adopt(configuration, from: leader)
+        continuations.answerRollCall(for: configuration, from: leader)
+    }
 }
 
 extension Outcome {

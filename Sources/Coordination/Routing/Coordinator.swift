@@ -436,7 +436,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
     package func onSessionOpened(with node: NodeID) {
         buffers[node]?.requests = nil
         routes.removeAll()
-        continuations.onLinkChanged()
+        continuations.onSessionOpened(with: node)
         writeLines.onLinkChanged(with: node)
         resend(inFlight.waiting())
     }

@@ -173,6 +173,10 @@ package final class Epochs: OwnedByReplicator {
         guard let leadership = replica.leadership, leadership.phase == .opening, replica.isComplete,
             !replica.isSealed, replicator.isTimeKnown, let configuration = replica.configuration, !replica.isRetired
         else { return }
+        // Asked first, so that both waits overlap.
+        guard leadership.reconfiguration?.0 == .kept || delegate?.delaysOpening(of: replica) != true else {
+            return watch(replica)
+        }
         let complete = leadership.flows.filter {
             $0.isDeclared && configuration.members.contains($0.member)
         }

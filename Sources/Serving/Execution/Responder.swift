@@ -143,5 +143,7 @@ package protocol LocalCoordinator: AnyObject {
     func onResponses(_ run: ResponseRun, from node: NodeID)
     func onEnd(of group: ReadGroup, _ end: ReadGroup.End)
     /// The blocking command with that number could be served now.
-    func onWake(_ number: UInt64, from leader: NodeID)
+    func onWake(_ number: UInt64)
+    /// The leader of a new epoch waits for this node's blocked commands.
+    func onRollCall(for configuration: Configuration, from leader: NodeID)
 }

@@ -30,6 +30,8 @@ final class TestNodes {
     private static let tables = Mutex<[UInt64: [Targets]]>([:])
     /// Whose words do not arrive.
     var isSilenced: (TestHost) -> Bool = { _ in false }
+    /// Returns true for a host whose messages stay on their way for now.
+    var isDelayed: (TestHost) -> Bool = { _ in false }
     /// Returns true for a message that it takes off the network.
     var intercept: (PeerMessage) -> Bool = { _ in false }
     /// Whether what new nodes keep outlives them.
@@ -204,7 +206,7 @@ final class TestNodes {
         now = now + TestNodes.stepTime
         steps += 1
         for host in hosts { dial(host) }
-        for host in hosts { deliver(from: host) }
+        for host in hosts where !isDelayed(host) { deliver(from: host) }
         for host in hosts {
             turn(host) { node in
                 node.onDurable()

@@ -18,8 +18,6 @@ package final class BlockedClients: ReplicatorAccess {
     var due: [KeyQueues] = []
     /// Due keys that could not be checked, because the shard was not free or the turn was too long.
     var deferred: [KeyQueues] = []
-    /// Waiters from earlier leaders, which end unless their coordinators register them in time.
-    private var inherited: Deque<(waiter: Waiter, at: Instant)> = Deque()
     /// Busy keys that have been without waiters since the last tick.
     private var retiring: [KeyQueues] = []
     /// In order of waking. Some of these waiters have left since.
@@ -83,33 +81,12 @@ package final class BlockedClients: ReplicatorAccess {
 
     // MARK: Queues
 
-    /// Adds a waiter of an earlier leader.
-    func inherit(_ waiter: Waiter) {
-        add(waiter)
-        inherited.append((waiter, now))
-    }
-
     /// A woken waiter's command has run. Until now it has kept its promise, also while its request was held or redirected.
     func onAttempt(of number: UInt64, from origin: Origin) {
         guard let node = origin == .coordinator ? me.node : replicator.peers[origin]?.member?.node,
             let waiter = waiters[Waiter.ID(node: node, number: number)], waiter.isWoken
         else { return }
         remove(waiter.id)
-    }
-
-    /// Passes the shard's waiters to its next leader, which may get a push before their coordinators have heard of it.
-    func onNewEpoch(of replica: Replica) {
-        guard areAny, let leader = replica.primary?.node, leader != me.node, !has(.keepWaitersAtTransfer) else { return }
-        var leaving: [Waiter.ID: Waiter] = [:]
-        replica.forEachSlot { slot in
-            guard slots.contains(slot) else { return }
-            for queue in (names[slot] ?? [:]).values.flatMap(\.all) {
-                for waiter in queue.waiters { leaving[waiter.id] = waiter }
-            }
-        }
-        for waiter in leaving.values.sorted(by: { $0.rank < $1.rank }) {
-            send(.waiter(.inherit(waiter.registration, of: waiter.id.node)), to: leader)
-        }
     }
 
     /// The link to the node has closed. It will register its waiters again on the next link.
@@ -201,9 +178,6 @@ package final class BlockedClients: ReplicatorAccess {
         retryDeferred()
         promises.onTick()
         exchange(&retiring, with: []).forEach(retire)
-        while !inherited.isEmpty, now.since(inherited[0].at) >= settings.requestTimeout, let old = inherited.popFirst()?.waiter {
-            if waiters[old.id] === old { remove(old.id) }
-        }
         while !woken.isEmpty, now.since(woken[0].at) >= Self.wakeTimeout,
             let silent = woken.popFirst()?.waiter
         {

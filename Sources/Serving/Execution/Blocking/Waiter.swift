@@ -35,8 +35,4 @@ final class Waiter {
         }
         return low
     }
-
-    var registration: WaiterMessage.Registration {
-        WaiterMessage.Registration(id.number, in: slot, since: rank.since, queues, toTry: procedure)
-    }
 }

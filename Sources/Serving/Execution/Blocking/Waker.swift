@@ -17,25 +17,24 @@ final class Waker: ReplicatorAccess {
     private let blockedClients: BlockedClients
     private let clearance: Clearance
     private let writeSets: WriteSets
+    private let rollCall: RollCall
 
     init(
         _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ blockedClients: BlockedClients,
-        _ clearance: Clearance, _ writeSets: WriteSets
+        _ clearance: Clearance, _ writeSets: WriteSets, _ rollCall: RollCall
     ) {
         (self.replicator, self.runState, self.responder, self.blockedClients) = (replicator, runState, responder, blockedClients)
-        (self.clearance, self.writeSets) = (clearance, writeSets)
+        (self.clearance, self.writeSets, self.rollCall) = (clearance, writeSets, rollCall)
     }
 
     func onWaiter(_ message: WaiterMessage, from node: NodeID) {
         switch message {
         case .wait(let registration): blockedClients.add(makeWaiter(registration, of: node))
         case .leave(let number): blockedClients.remove(Waiter.ID(node: node, number: number))
-        case .wake(let number): responder.coordinator?.onWake(number, from: node)
-        case .inherit(let registration, let owner):
-            guard blockedClients.waiters[Waiter.ID(node: owner, number: registration.number)] == nil,
-                owner == me.node || replicator.session(with: owner) != nil
-            else { return }
-            blockedClients.inherit(makeWaiter(registration, of: owner))
+        case .wake(let number): responder.coordinator?.onWake(number)
+        case .hasWaiters: rollCall.add(node)
+        case .rollCall(let configuration): responder.coordinator?.onRollCall(for: configuration, from: node)
+        case .registered(let shard, let epoch): rollCall.onRegistered(in: shard, epoch: epoch, by: node)
         }
     }
 

@@ -31,8 +31,8 @@ package struct DefectHunt: Sendable {
         .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .awaitFutureMarks,
         .releaseUnstoredEntries,
         .closeBesideReshaping, .passOpenBundles, .passRequestsOfFormerShape,
-        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .keepWaitersAtTransfer,
-        .countBelowZero,
+        .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .skipRollCall,
+        .countBelowZero, .splitContendedGroups,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
         .keepLastInvitation,
     ]

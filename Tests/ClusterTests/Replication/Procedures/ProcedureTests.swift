@@ -154,21 +154,6 @@ final class ProcedureTests: XCTestCase {
         XCTAssertTrue((10..<64).contains(waitedCount), "\(waitedCount)")
     }
 
-    /// The same at a leader that has just taken over, and has not heard from the waiter's node.
-    private func popAheadOfDeletionAfterTransfer() -> [String]? {
-        let waiters = [1, 2].map { place in
-            submit(commands("blpop q\(place) 0"), at: hosts[place])
-            XCTAssertNil(replies(to: token))
-            return token
-        }
-        nodes.intercept = { if case .waiter(.wait) = $0 { true } else { false } }
-        nodes.turn(hosts[0]) { $0.stop() }
-        XCTAssertTrue(nodes.run(until: { hosts.dropFirst().contains { replica($0)?.leadership != nil } }))
-        let (leader, other) = replica(hosts[1])?.leadership != nil ? (1, 2) : (2, 1)
-        submit(commands("rpush q\(other) a"), commands("del q\(other)"), at: hosts[leader])
-        return replies(to: waiters[other - 1])
-    }
-
     func test_waiter_keepsItsPromise_whileItsAttemptIsUnderWay() {
         submit(commands("blpop q 0"), at: hosts[1])
         XCTAssertNil(replies(to: token))
@@ -177,14 +162,6 @@ final class ProcedureTests: XCTestCase {
         nodes.run(for: .milliseconds(100))
         XCTAssertNil(hosts[0].answers[token])
         XCTAssertEqual(replies(to: token), [":1"], "a silent waiter loses it")
-    }
-
-    func test_waiter_isInheritedByTheNextLeader() {
-        XCTAssertEqual(popAheadOfDeletionAfterTransfer()?.map { $0.suffix(4) }, ["$1 a"])
-        #if DEFECTS
-            found { $0.replication.defect = .keepWaitersAtTransfer }
-            XCTAssertNil(popAheadOfDeletionAfterTransfer())
-        #endif
     }
 
     func test_reads_beyondTheLimitOnHeldResults_wait_andAreAllAnswered() {
