@@ -14,7 +14,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     private static let pollInterval: Duration = .milliseconds(1)
     private static let tickIntervalMax: Duration = .milliseconds(50)
     /// The most requests that share a driver. They all run in one turn.
-    private static let groupMax: Int = 32
+    private static let groupMax: Int = 128
 
     /// Asked when a procedure that was sent to one slot turns out to need others. If it says no, the client gets the refusal.
     package var mayEscalate: (Procedure) -> Bool = { _ in true }
@@ -23,6 +23,10 @@ package final class CrossSlotTransactions: CoordinatorPart {
     /// When to poll the drivers' threads again; nil if no driver is computing.
     private var pollAt: Instant?
     private let pacer: RetryPacer = RetryPacer()
+    private(set) lazy var hotSlots: HotSlots = HotSlots(replicator)
+    /// The requests on hot slots that wait to run as one group, and the driver of the group before them.
+    private var hotRequests: [CrossSlotRequest] = []
+    private weak var hotDriver: CrossSlotDriver?
     /// The transactions that a leader has told to wait since the last tick.
     private var behindLongWork: Set<RequestID> = []
     private var tickedAt: Instant = .zero
@@ -74,8 +78,31 @@ package final class CrossSlotTransactions: CoordinatorPart {
     }
 
     private func beginFetching(_ request: CrossSlotRequest) {
+        guard !isHot(request) else {
+            hotRequests.append(request)
+            return beginHotGroup()
+        }
         guard let driver = queues[request.slot], request.mayShare else { return begin(together: [request]) }
         driver.addFollower(request)
+    }
+
+    /// A woken client does not wait with the others, since the group ahead may be waiting for it.
+    private func isHot(_ request: CrossSlotRequest) -> Bool {
+        hotSlots.all.contains(request.slot) && request.mayShare && request.procedure?.wokenWaiter == nil
+    }
+
+    /// Starts the requests that have waited for a driver.
+    /// - Parameter haveWaitedInVain: true if that driver has not ended yet.
+    func begin(followers: [CrossSlotRequest], haveWaitedInVain: Bool) {
+        for request in followers where haveWaitedInVain { hotSlots.noteDelay(in: request.slot) }
+        hotRequests += followers.filter(isHot)
+        begin(together: followers.filter { !isHot($0) })
+    }
+
+    /// Starts the requests on hot slots, unless they wait for the previous group.
+    func beginHotGroup() {
+        guard !hotRequests.isEmpty, hotDriver?.isWorthWaitingFor != true else { return }
+        begin(together: exchange(&hotRequests, with: []), areHot: true)
     }
 
     /// Names a transaction, or one attempt of a parallel commit. The numbers rise.
@@ -85,11 +112,12 @@ package final class CrossSlotTransactions: CoordinatorPart {
     }
 
     /// Starts a driver for every `groupMax` requests.
-    func begin(together requests: [CrossSlotRequest]) {
+    func begin(together requests: [CrossSlotRequest], areHot: Bool = false) {
         for start in stride(from: 0, to: requests.count, by: Self.groupMax) {
             let id: TransactionID = TransactionID(startedAt: replicator.wallTime, request: nextID())
             let driver: CrossSlotDriver = CrossSlotDriver(Array(requests[start...].prefix(Self.groupMax)), id, at: coordinator)
             drivers.append(driver)
+            if areHot { hotDriver = driver }
             driver.beginAttempt()
         }
     }
@@ -138,6 +166,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
         let interval: Duration = min(replicator.now.since(exchange(&tickedAt, with: replicator.now)), Self.tickIntervalMax)
         let told: Set<RequestID> = exchange(&behindLongWork, with: [])
         for driver in drivers { driver.onTick(after: interval, behindLongWork: told) }
+        hotSlots.onTick()
+        beginHotGroup()
     }
 
     /// A leader holds one of the transaction's fetches behind long work.
@@ -152,10 +182,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     func mayRetry(afterAttempts count: Int, in time: Duration) -> Bool {
         let timeout: Duration = replicator.settings.requestTimeout
         guard count >= Self.attemptsMin, time >= timeout else { return true }
-        return time < timeout * Self.contendedTimeoutsMax
-            && replicator.configuredReplicas.compactMap(\.configuration).allSatisfy {
-                $0.members.count(where: replicator.isAlive) >= $0.majority
-            }
+        return time < timeout * Self.contendedTimeoutsMax && replicator.areAllMajoritiesAlive
     }
 
     func retry(after attempts: Int, _ begin: @escaping () -> Void) {

@@ -21,6 +21,17 @@ extension Admission {
         return !keyLocks.endAll(keyLocks.holders(against: claim, replica), if: { $0.since > since }, replica)
     }
 
+    /// Sorts the steps that ask for locks among themselves. In the order of arrival a younger transaction would get a lock only to lose it.
+    static func puttingOlderTransactionsFirst(_ held: [HeldRequest]) -> [HeldRequest] {
+        let steps: [(index: Int, owner: TransactionID)] = held.indices.compactMap { index in
+            if case .crossSlot(.bundle(.run(let part, _))) = held[index].request.operation { return (index, part.owner) }
+            return held[index].request.operation.fetch.map { (index, $0.owner) }
+        }
+        var sorted: [HeldRequest] = held
+        for (place, step) in zip(steps, steps.sorted { $0.owner < $1.owner }) { sorted[place.index] = held[step.index] }
+        return sorted
+    }
+
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
         guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
         // The requests that have waited for a lock get it first.

@@ -208,7 +208,7 @@ package final class Admission: ReplicatorAccess {
             .map(\.1)
         for replica in shards.map(replica) where replica.leadership != nil {
             if let line = queue[replica] { expire(line, isBlocked: true) }
-            var held: ArraySlice<HeldRequest> = queue.takeAll(of: replica)[...]
+            var held: ArraySlice<HeldRequest> = Self.puttingOlderTransactionsFirst(queue.takeAll(of: replica))[...]
             if blockedClients.areAny {
                 held = held.filter(\.request.isOfWokenClient) + held.filter { !$0.request.isOfWokenClient }[...]
             }

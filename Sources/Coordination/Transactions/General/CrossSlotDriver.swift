@@ -23,6 +23,7 @@ final class CrossSlotDriver {
     private unowned let coordinator: Coordinator
     private var id: TransactionID
     private let startedAt: Instant
+    private var isDelayed: Bool = false
     /// The local requests that wait for this driver, and the slots under which they find it. Nil once they are released.
     private var queue: (followers: [CrossSlotRequest], slots: [Slot])? = ([], [])
 
@@ -184,7 +185,10 @@ final class CrossSlotDriver {
     func onTick(after interval: Duration, behindLongWork: Set<RequestID>) {
         if isComputing { work.noteComputing(for: interval) }
         if behindLongWork.contains(id.request) { work.noteWaitForLongWork() }
-        if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers() }
+        if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers(haveWaitedInVain: true) }
+        if run != nil, !work.isOwnWorkLong, replicator.now.since(startedAt) >= HotSlots.delay, !exchange(&isDelayed, with: true) {
+            for request in requests { coordinator.crossSlot.hotSlots.noteDelay(in: request.slot) }
+        }
         replicator.onTransaction(over: locks.slots.count)
         guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
         renewedAt = replicator.now
@@ -192,6 +196,9 @@ final class CrossSlotDriver {
     }
 
     // MARK: Followers
+
+    /// Whether the next group on hot slots waits for this one.
+    var isWorthWaitingFor: Bool { !isOver && !work.isOwnWorkLong && replicator.now.since(startedAt) < HotSlots.patience }
 
     private func openQueue(at slot: Slot) {
         coordinator.crossSlot.openQueue(at: slot, behind: self)
@@ -201,10 +208,10 @@ final class CrossSlotDriver {
     func addFollower(_ request: CrossSlotRequest) { queue?.followers.append(request) }
 
     /// Starts the queued requests. Their fetches arrive after the steps that free the slots.
-    private func releaseFollowers() {
+    private func releaseFollowers(haveWaitedInVain: Bool = false) {
         guard let (followers, slots) = queue.take() else { return }
         for slot in slots { coordinator.crossSlot.closeQueue(at: slot, behind: self) }
-        coordinator.crossSlot.begin(together: followers)
+        coordinator.crossSlot.begin(followers: followers, haveWaitedInVain: haveWaitedInVain)
     }
 
     /// Gives each request its own driver, so that one cannot make the others fail.
@@ -281,5 +288,6 @@ final class CrossSlotDriver {
     private func finish() {
         endAttempt()
         releaseFollowers()
+        coordinator.crossSlot.beginHotGroup()
     }
 }

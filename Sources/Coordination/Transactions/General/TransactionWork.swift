@@ -16,9 +16,10 @@ struct TransactionWork {
     private var computeTime: Duration = .zero
     private var hasWaitedForLongWork: Bool = false
 
-    var isLong: Bool {
-        hasWaitedForLongWork || rounds > Self.roundsMax || steps > Self.stepsMax || bytes > Self.bytesMax
-            || computeTime > Self.computeTimeMax
+    var isLong: Bool { hasWaitedForLongWork || isOwnWorkLong }
+
+    var isOwnWorkLong: Bool {
+        rounds > Self.roundsMax || steps > Self.stepsMax || bytes > Self.bytesMax || computeTime > Self.computeTimeMax
     }
 
     mutating func noteRound() { rounds += 1 }

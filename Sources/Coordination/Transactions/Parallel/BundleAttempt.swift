@@ -63,6 +63,10 @@ final class BundleAttempt {
     /// Ends the attempt as unfit, unless a part may be prepared.
     func withdraw() { commit?.withdraw() }
 
+    var isLocking: Bool { commit?.isLocking == true }
+
+    func renew() { commit?.renew() }
+
     private func divide() -> [ParallelCommit.Participant] {
         var (parts, indices): ([ParallelCommit.Participant], [ShardID: UInt16]) = ([], [:])
         routes.reserveCapacity(bundles.reduce(0) { $0 + $1.slots.count })

@@ -24,9 +24,11 @@ package final class BundleScheduler: CoordinatorPart {
         let slots: SlotSet
         var attempt: BundleAttempt?
         var attemptCount: Int = 0
+        var renewedAt: Instant
+        var isDelayed: Bool = false
 
         init(of requests: [Request], since: Instant, age: Timestamp) {
-            (self.requests, self.since, self.age) = (requests, since, age)
+            (self.requests, self.since, self.age, renewedAt) = (requests, since, age, since)
             var slots: SlotSet = SlotSet()
             for request in requests { for slot in request.bundle.slots { slots.insert(slot) } }
             self.slots = slots
@@ -43,6 +45,8 @@ package final class BundleScheduler: CoordinatorPart {
     private static let groupPatience: Duration = .milliseconds(300)
     /// For this long after a conflict, writes lock their keys before they are prepared.
     private static let contentionTime: Duration = .milliseconds(250)
+    /// The delay of a longer bundle says little about any one of its slots.
+    private static let hotBundleCommandsMax: Int = 16
     private static let groupCommandsMax: Int = 8_192
     private static let groupBytesMax: Int = 2 << 20
 
@@ -81,8 +85,20 @@ package final class BundleScheduler: CoordinatorPart {
     }
 
     func onTick() {
+        for transaction in running where elapsed(transaction.since) >= HotSlots.delay && transaction.attempt?.isLocking == true {
+            guard !exchange(&transaction.isDelayed, with: true) else { continue }
+            for request in transaction.requests where request.bundle.slots.count <= Self.hotBundleCommandsMax {
+                Set(request.bundle.slots).forEach(coordinator.crossSlot.hotSlots.noteDelay)
+            }
+        }
         for transaction in running where transaction.requests.count > 1 && elapsed(transaction.since) >= Self.groupPatience {
-            transaction.attempt?.withdraw()
+            if !isHot(transaction) || elapsed(transaction.since) >= HotSlots.patience { transaction.attempt?.withdraw() }
+        }
+        // The line for a hot key may take longer than a reservation lasts.
+        for transaction in running
+        where elapsed(transaction.renewedAt) >= replicator.settings.failoverAfter / 4 && isHot(transaction) {
+            transaction.renewedAt = replicator.now
+            transaction.attempt?.renew()
         }
     }
 
@@ -96,6 +112,11 @@ package final class BundleScheduler: CoordinatorPart {
     private func isAbandoned(_ request: Request) -> Bool { coordinator.isAbandoned(request.token) }
 
     private func elapsed(_ since: Instant) -> Duration { replicator.now.since(since) }
+
+    private func isHot(_ transaction: Transaction) -> Bool {
+        guard case let hot = coordinator.crossSlot.hotSlots.all, !hot.isEmpty else { return false }
+        return transaction.slots.contains(where: hot.contains)
+    }
 
     private func mayStart(isWrite: Bool) -> Bool {
         !(isWrite ? writes : reads).isEmpty
@@ -111,6 +132,11 @@ package final class BundleScheduler: CoordinatorPart {
             if other.isWrite || !isOverdue { busy.formUnion(other.slots) }
         }
         if isOverdue, waiting[0].bundle.slots.contains(where: busy.contains) { return waiting }
+        // Hot slots have one group at a time, which then takes all that have gathered.
+        let isHotGroupRunning: Bool = running.contains {
+            $0.isWrite == waiting[0].bundle.isWrite && isHot($0) && elapsed($0.since) < HotSlots.patience
+        }
+        if isHotGroupRunning { busy.formUnion(coordinator.crossSlot.hotSlots.all) }
         var (group, alone, rest): ([Request], [Request], [Request]) = ([], [], [])
         var (count, size): (Int, Int) = (0, 0)
         for request in waiting {

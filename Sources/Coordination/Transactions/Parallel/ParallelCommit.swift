@@ -46,6 +46,9 @@ final class ParallelCommit {
         (self.participants, self.attempt, self.coordinator) = (participants, attempt, coordinator)
     }
 
+    /// True while the attempt is under way, and no part can be prepared.
+    var isLocking: Bool { onEnd != nil && !hasSentPrepares }
+
     // MARK: Beginning
 
     func read(onEnd: @escaping (End) -> Void) {
@@ -146,10 +149,17 @@ final class ParallelCommit {
         if coordinator.service.keyEvents.changes == nil { end(.done) }
     }
 
+    /// Keeps the locks of the parts that have run while the others wait for theirs.
+    func renew() {
+        for participant in participants where isLocking {
+            coordinator.ask(.crossSlot(.renew(participant.part.owner, isLong: false)), of: [], in: participant.anchor) { _ in }
+        }
+    }
+
     // MARK: Ending
 
     /// Ends the attempt as unfit, unless a part may be prepared.
-    func withdraw() { if onEnd != nil, !hasSentPrepares { giveUp(at: 0, after: .refused(.procedureTooSlow)) } }
+    func withdraw() { if isLocking { giveUp(at: 0, after: .refused(.procedureTooSlow)) } }
 
     private func giveUp(at index: Int, after outcome: Outcome) {
         participants[index].hasRefused = outcome == .refused(.interrupted) || outcome == .refused(.otherSlot)
