@@ -72,9 +72,11 @@ final class Lua {
     /// - Parameters:
     ///   - words: of its command.
     ///   - followsOwnCall: whether the previous call belongs to the same write set.
+    ///   - mustSaveVariables: a function whose variables cannot be saved is not called.
     /// - Returns: how it ended, and its reply, which is valid until the next use.
     func run(
-        _ script: Script, isFunction: Bool, followsOwnCall: Bool, _ words: Words, keyCount: Int, _ version: RESPVersion,
+        _ script: Script, isFunction: Bool, followsOwnCall: Bool, mustSaveVariables: Bool, _ words: Words, keyCount: Int,
+        _ version: RESPVersion,
         seed: UInt64, for host: ProcedureRun
     )
         throws(RedisFault) -> (hasReturned: Bool, hasExceeded: Bool, reply: UnsafeRawBufferPointer)
@@ -88,6 +90,7 @@ final class Lua {
                     var run = torc_lua_script(
                         text: torc_lua_bytes(text), sha: sha.baseAddress,
                         function: isFunction ? name : torc_lua_bytes(), follows_own_call: followsOwnCall,
+                        must_save_variables: mustSaveVariables,
                         words: words.baseAddress, key_count: keyCount, word_count: words.count,
                         resp: Int32(version.rawValue), seed: seed,
                         host: Unmanaged.passUnretained(host).toOpaque(),

@@ -21,10 +21,10 @@ extension ProcedureRun {
         defer { library?.handBack() }
         reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
         // Variables that cannot be restored must not see a guess. So a spare copy of the library first finds the keys that are needed.
-        if library?.lua.savesVariables == false, view is CrossSlotView {
+        if library?.mayNotSaveVariables == true, view == nil || view is CrossSlotView {
             let (published, denied): (Int, Int) = (reply.bytes.count, denials.count)
             try run(text, words, kind, keyCount: keyCount, in: nil, from: start)
-            guard !draft.isGuess, !share.isUsedUp else { return }
+            guard !draft.isGuess, !share.isUsedUp, neededSlot == nil else { return }
             reply.truncate(to: published)
             denials.removeSubrange(denied...)
             draft.undo(to: start)
@@ -42,10 +42,13 @@ extension ProcedureRun {
         defer { (script, context.database) = (nil, database) }
         (context.attempt, context.pieces.bytesMax) = (.only, .max)
         let (version, published) = (context.reply.version, reply.bytes.count)
+        // A call on the loop may have to start again. One that could not be undone becomes a long command before it begins.
+        let mustSave: Bool = library != nil && runner.clock != nil
         let end = try (library?.lua ?? runner.lua).run(
-            text, isFunction: kind.isFunction, followsOwnCall: library?.beginCall(in: draft) ?? false, words, keyCount: keyCount,
+            text, isFunction: kind.isFunction, followsOwnCall: library?.beginCall(in: draft) ?? false,
+            mustSaveVariables: mustSave, words, keyCount: keyCount,
             version, seed: UInt64(context.draw(below: .max)), for: self)
-        if end.hasExceeded { leaveLoop() }
+        if end.hasExceeded || mustSave && library?.lua.savesVariables == false { leaveLoop() }
         // As in Redis, a script that raises an error keeps its writes. It loses them if Redis would have let it go on.
         let isUndone: Bool =
             !end.hasReturned && (end.hasExceeded || share.isUsedUp || neededSlot != nil || script?.hasMetLimit == true)

@@ -1,5 +1,6 @@
 """A call that has to start again changes its library's variables once, and never stores in them what it has only guessed."""
 import contextlib
+import itertools
 import unittest
 
 import redis
@@ -42,8 +43,9 @@ class FunctionVariables(unittest.TestCase):
 
     def test_calls_that_start_again_count_once(self):
         self.start(3)
-        for client, node in zip(self.clients, self.ring.nodes, strict=True):
-            self.load(name := node.name)
+        # The variables of the last one are too many to save before each call.
+        for (client, node), padding in itertools.product(zip(self.clients, self.ring.nodes, strict=True), (0, 1_000, 10_000)):
+            self.load(name := f'{node.name}_{padding}', padding)
             got = [client.fcall(f'{name}_long', 1, 'k'), client.fcall(f'{name}_keyless', 0, 'k'), client.fcall(f'{name}_select', 1, 'k')]
             for is_transaction in True, False:
                 pipeline = client.pipeline(transaction=is_transaction)
@@ -55,6 +57,15 @@ class FunctionVariables(unittest.TestCase):
                 until(lambda client=client: client.info('clients')['blocked_clients'], 20, 'it is blocked')
                 got += client.pipeline(transaction=False).rpush('jobs', 1).fcall(f'{name}_pop', 1, 'jobs').execute()[1:]
             self.assertEqual(got, numbered(16))
+
+    def test_a_coroutine_is_resumed_once(self):
+        self.start(3)
+        self.clients[0].function_load("""#!lua name=numbers
+            local next_number
+            redis.register_function('next_number', function()
+              if not next_number then next_number = coroutine.wrap(function() for i = 1, 99 do coroutine.yield(i) end end) return 0 end
+              local number = next_number() for i = 1, 2e7 do end return number end)""")
+        self.assertEqual([self.clients[0].fcall('next_number', 1, 'k') for _ in range(4)], [0, 1, 2, 3])
 
     def test_keys_of_other_shards_are_not_guessed(self):
         self.start(5)
@@ -74,8 +85,10 @@ class FunctionVariables(unittest.TestCase):
         self.start(3, '-memory', '4MiB')
         client, value = self.clients[0], bytes(2_000)
         for start in range(0, 10_000, 100): client.mset({f'key:{number}': value for number in range(start, start + 100)})
-        self.load('counted')
-        self.assertEqual([client.fcall('counted_read', 1, key, key) for key in map('key:{}'.format, range(0, 10_000, 500))], numbered(20))
+        for first, padding in (0, 0), (250, 10_000):
+            self.load(name := f'counted{padding}', padding)
+            keys = map('key:{}'.format, range(first, 10_000, 500))
+            self.assertEqual([client.fcall(f'{name}_read', 1, key, key) for key in keys], numbered(20))
         for number, padding in zip(range(1, 10_000, 500), (0, 10_000) * 10, strict=True):
             self.load(name := f'padded{number}', padding)
             self.assertEqual(len(client.fcall(f'{name}_limit', 1, f'key:{number}', f'key:{number}')), len(value))

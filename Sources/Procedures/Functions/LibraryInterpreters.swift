@@ -13,6 +13,8 @@ package final class LibraryInterpreters {
         let lua: Lua = Lua()
         fileprivate let isInUse: Atomic<Bool> = Atomic(false)
         fileprivate var lastUse: UInt64 = 0
+        /// True once a call has reached variables that could not be saved.
+        private(set) var mayNotSaveVariables: Bool = false
         /// The write set of the latest call.
         private var latestDraft: ObjectIdentifier?
 
@@ -28,6 +30,7 @@ package final class LibraryInterpreters {
 
         /// Makes the variables share the fate of the call's writes.
         func endCall(in draft: Draft, isUndone: Bool) {
+            if !lua.savesVariables { mayNotSaveVariables = true }
             guard let savepoint = lua.savepoint else { return }
             guard !isUndone else { return lua.restore(savepoint) }
             draft.noteSideEffect { [self] in

@@ -75,7 +75,7 @@ static int run_function(lua_State *L) {
     const torc_lua_script *script = clua_of(L)->script;
     if (!push_library(L) || !clua_push_function(L)) return refuse(L);
     clua_of(L)->is_compiled = true;
-    clua_save_variables(L);
+    if (!clua_save_variables(L)) return lua_pushliteral(L, "ERR the variables of the library cannot be saved"), refuse(L);
     for (int name = KEYS_NAME; name <= ARGV_NAME; name++) {
         lua_pushvalue(L, lua_upvalueindex(name));
         lua_pushnil(L);
@@ -211,6 +211,7 @@ static int perform(torc_lua *lua, int function, const torc_lua_script *script, t
 int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *reply) {
     lua->resp = 2;
     lua->savepoint = 0;
+    lua->has_unsaved_variables = false;
     lua->json = clua_json_defaults;
     clua_seed(lua, script->seed);
     return perform(lua, RUN, script, reply);

@@ -49,7 +49,8 @@ struct torc_lua {
     // The undo log of variables.c. Positions in it are never used again once it has been cleared, and 0 is none.
     uint64_t log_start;
     int log_length;
-    bool has_unsaved_variables; // they once were too many, or had a coroutine
+    int log_value_count;
+    bool has_unsaved_variables; // those of the latest call were too many, or had a coroutine
 
     // Of one run.
     uint64_t savepoint;
@@ -124,7 +125,7 @@ void clua_list_functions(lua_State *L);
 
 // variables.c
 void clua_open_variables(lua_State *L);
-void clua_save_variables(lua_State *L);
+bool clua_save_variables(lua_State *L);
 
 // shebang.c
 int clua_read_shebang(lua_State *L, torc_lua_bytes *text);

@@ -4,10 +4,10 @@
 // a function, the number of an upvalue and its value; or a table, its metatable and a copy of its entries.
 #include "internal.h"
 
-// Beyond these, saving would cost more than the call.
-enum { OBJECTS_MAX = 128, VALUES_MAX = 512 };
-// Beyond this length the earlier calls of a write can no longer be undone.
-enum { LOG_LENGTH_MAX = 3 << 12 };
+// Beyond these, saving would cost more than to run the call as a long command, which does not have to start again.
+enum { OBJECTS_MAX = 512, VALUES_MAX = 8192 };
+// Bounds the memory of the log, which has all calls of a write.
+enum { LOG_VALUES_MAX = 1 << 18 };
 enum { RECORD_LENGTH = 3 };
 
 // Its address is the log's key in the registry.
@@ -29,8 +29,7 @@ static int push_log(lua_State *L) {
 void clua_open_variables(lua_State *L) {
     torc_lua *lua = clua_of(L);
     lua->log_start += (uint64_t)lua->log_length + 1;
-    lua->log_length = 0;
-    lua->has_unsaved_variables = false;
+    lua->log_length = lua->log_value_count = 0;
     lua_pushlightuserdata(L, (void *)&log_key);
     lua_newtable(L);
     lua_rawset(L, LUA_REGISTRYINDEX);
@@ -46,6 +45,7 @@ static void truncate_log(lua_State *L, int log, int length) {
 static void clear_log(lua_State *L, int log) {
     torc_lua *lua = clua_of(L);
     lua->log_start += (uint64_t)lua->log_length + 1;
+    lua->log_value_count = 0;
     truncate_log(L, log, 0);
 }
 
@@ -76,6 +76,7 @@ static bool find(lua_State *L, walk *w, int index) {
         if (w->objects[i] == object) return true;
     if (w->object_count == OBJECTS_MAX) return false;
     w->objects[w->object_count++] = object;
+    luaL_checkstack(L, LUA_MINSTACK, "variables");
     lua_pushvalue(L, index);
     lua_insert(L, w->log + w->object_count);
     return true;
@@ -96,9 +97,11 @@ static bool save_function(lua_State *L, walk *w, int function) {
 static bool save_table(lua_State *L, walk *w, int table) {
     lua_pushvalue(L, table);
     if (clua_unseal(L, lua_gettop(L))) return lua_pop(L, 1), true;
+    size_t length = lua_objlen(L, table);
+    if (length > (size_t)(VALUES_MAX - w->value_count)) return false;
     if (!lua_getmetatable(L, table)) lua_pushnil(L);
     if (!find(L, w, -1)) return false;
-    lua_newtable(L);
+    lua_createtable(L, (int)length, 0);
     for (lua_pushnil(L); lua_next(L, table);) {
         if (++w->value_count > VALUES_MAX || !find(L, w, -1) || !find(L, w, -2)) return false;
         lua_pushvalue(L, -2);
@@ -109,22 +112,28 @@ static bool save_table(lua_State *L, walk *w, int table) {
     return true;
 }
 
-// Saves what the function on top can reach.
-void clua_save_variables(lua_State *L) {
+// Saves what the function on top can reach. False: the function must not be called, since that has failed.
+bool clua_save_variables(lua_State *L) {
     torc_lua *lua = clua_of(L);
-    if (lua->has_unsaved_variables) return;
     int function = lua_gettop(L);
-    luaL_checkstack(L, OBJECTS_MAX + LUA_MINSTACK, "variables");
     walk w;
     w.lua = lua, w.log = push_log(L), w.object_count = w.value_count = 0;
-    if (!lua->script->follows_own_call || lua->log_length > LOG_LENGTH_MAX) clear_log(L, w.log);
+    if (!lua->script->follows_own_call) clear_log(L, w.log);
     int length = lua->log_length;
-    bool fits = find(L, &w, function);
+    bool fits = lua->log_value_count < LOG_VALUES_MAX && find(L, &w, function);
     for (int i = 1; fits && i <= w.object_count; i++)
         fits = lua_istable(L, w.log + i) ? save_table(L, &w, w.log + i) : save_function(L, &w, w.log + i);
-    if (!fits) clear_log(L, w.log), lua->has_unsaved_variables = true;
-    else if (lua->log_length > length) lua->savepoint = lua->log_start + (uint64_t)length;
+    lua->has_unsaved_variables = !fits;
+    if (fits) {
+        lua->log_value_count += w.object_count + w.value_count;
+        if (lua->log_length > length) lua->savepoint = lua->log_start + (uint64_t)length;
+    } else if (lua->script->must_save_variables) {
+        truncate_log(L, w.log, length);
+    } else {
+        clear_log(L, w.log);
+    }
     lua_settop(L, function);
+    return fits || !lua->script->must_save_variables;
 }
 
 // The record is on top.

@@ -28,6 +28,7 @@ typedef struct {
     const uint8_t *sha; // 40 digits in lower case
     torc_lua_bytes function; // if not empty, the text is a library, and this names the function to call
     bool follows_own_call; // the previous call of a function belongs to the same write, and may still be undone
+    bool must_save_variables; // if they cannot be saved, the run fails before it calls the function
     const torc_lua_bytes *words; // KEYS, then ARGV
     size_t key_count, word_count; // the keys are among the words
     int resp; // of the client: 2 or 3
@@ -57,7 +58,7 @@ int torc_lua_run(torc_lua *lua, const torc_lua_script *script, torc_lua_bytes *r
 uint64_t torc_lua_savepoint(const torc_lua *lua);
 // Goes back to that state. Does nothing if a call of another write has come since.
 void torc_lua_restore(torc_lua *lua, uint64_t savepoint);
-// False once a library's variables have been too many to save. The host may ask while a function runs.
+// False if the variables of the latest call were too many to save. The host may ask while a function runs.
 bool torc_lua_saves_variables(const torc_lua *lua);
 
 typedef struct {
