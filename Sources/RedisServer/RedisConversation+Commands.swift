@@ -7,7 +7,7 @@ import TorcRedis
 /// The general path: the session classifies a command, which then goes to a slot, the node or a job.
 extension RedisConversation {
     func take(_ command: RESPCommand) -> ConversationStep {
-        if session.queuedCommands > 0, asksRing(before: command) { return .taken }
+        if session.queuedCommands > 0, ringQueries.holdsBack(command) { return .taken }
         if let pause = redis.pause, pause.holds(command, of: session) {
             schedule(HeldCommand { $0.take(command) })
             return .taken
@@ -84,7 +84,7 @@ extension RedisConversation {
                 ends = true
             case .job(let job): schedule(job)
             case .ring(let query):
-                ask(query)
+                ringQueries.ask(query)
                 ends = query.isClosing
             }
         } catch {
@@ -106,7 +106,7 @@ extension RedisConversation {
                     throw RedisFault("ERR Command not allowed inside a transaction")
                 }
                 run(&writer)
-            case .ring(let query): serve(query, &writer)
+            case .ring(let query): ringQueries.serve(query, &writer)
             }
         } catch {
             writer.refuse(error)

@@ -51,7 +51,7 @@ final class RedisConversation: Conversation {
     private(set) var inputCount: UInt64 = 0
     var snapshotRequest: SnapshotRequest = SnapshotRequest()
     var readFunctions: (set: FunctionSet, inputCount: UInt64)?
-    var transactionRows: TransactionRows = TransactionRows()
+    private(set) lazy var ringQueries: RingQueries = RingQueries(of: self)
     var job: (any RedisJob)?
     /// A job that starts once all earlier commands are answered.
     var nextJob: (any RedisJob)?
@@ -110,6 +110,9 @@ final class RedisConversation: Conversation {
         if seen != nil { followSession() }
         followOrder()
     }
+
+    /// The libraries that all commands in the read buffer may use; nil if the ring has to be asked.
+    var currentFunctions: FunctionSet? { readFunctions?.inputCount == inputCount ? readFunctions?.set : nil }
 
     var speaks: ProtocolKind { .resp }
     var openRequests: Int { answers.count }

@@ -77,7 +77,7 @@ final class ScanJob: RedisJob {
             writer.bulks(keys)
         }
         if let type = request.type, !keys.isEmpty {
-            conversation.filter(keys, byType: type, write: write)
+            filter(keys, byType: type, for: conversation, write: write)
         } else {
             conversation.finish { write(keys, &$0) }
         }
@@ -89,6 +89,33 @@ final class ScanJob: RedisJob {
             conversation?.fail(fault)
         } else {
             _ = finish(RingWalk.Position(slot: Slot.count))
+        }
+    }
+
+    /// SCAN … TYPE: asks for the types of a page's keys, 1,000 at most in one query, and replies with the keys that match.
+    /// - Parameter keys: at least one, grouped by slot.
+    private func filter(
+        _ keys: [[UInt8]], byType type: String, for conversation: RedisConversation,
+        write: @escaping ([[UInt8]], inout RESPWriter) -> Void
+    ) {
+        let (wanted, database): (ArraySlice<UInt8>, Database) = (ArraySlice("+\(type)\r\n".utf8), conversation.session.database)
+        var parts: [(slot: Slot, keys: [[UInt8]])] = []
+        for key in keys {
+            let slot: Slot = database.slot(of: key)
+            if parts.last?.slot != slot || parts.last?.keys.count == 1_000 { parts.append((slot, [])) }
+            parts[parts.count - 1].keys.append(key)
+        }
+        var missing: Int = parts.count
+        for (index, part) in parts.enumerated() {
+            let commands: [RESPCommand] = part.keys.map { RESPCommand([Array("type".utf8), $0]) }
+            let procedure: Procedure = Procedure(commands, in: database, .two, isWrite: false)
+            conversation.ask(.procedure(procedure), slot: part.slot, at: .quorum) { [self, unowned conversation] outcome in
+                guard conversation.job === self else { return }
+                guard var reply = outcome.procedureReply else { return conversation.fail(RedisFault(ofProcedure: outcome)) }
+                parts[index].keys = part.keys.filter { _ in reply.next { _ in } == wanted }
+                missing -= 1
+                if missing == 0 { conversation.finish { write(parts.flatMap(\.keys), &$0) } }
+            }
         }
     }
 }

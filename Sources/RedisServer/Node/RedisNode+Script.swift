@@ -10,19 +10,20 @@ extension RedisNode {
         switch command.slice(1).text.lowercased() {
         case "load":
             let script: Script = try scripts.add(command.slice(2)).script
-            return ClosureJob { $0.store(script) }
+            return ScriptLoadJob(script)
         case "exists":
             guard command.count - 2 <= Limits.batchWritesMax else {
                 throw RedisFault("ERR ask for \(Limits.batchWritesMax) scripts at most")
             }
             let shas = (2..<command.count).map { ScriptCache.normal(command.slice($0)) }
             return RedisConversation.renewingScriptLease(toFind: true) { [scripts] conversation in
-                conversation.fetchScripts(shas.filter { scripts.find(sha: $0[...]) == nil }) { conversation in
+                let fetch: ScriptFetchJob = ScriptFetchJob(shas.filter { scripts.find(sha: $0[...]) == nil }) { conversation in
                     conversation.say { writer in
                         writer.array(shas.count)
                         for sha in shas { writer.integer(scripts.find(sha: sha[...]) == nil ? 0 : 1) }
                     }
                 }
+                conversation.schedule(fetch)
             }
         case "flush":
             guard NodeCommand.isFlush(command, from: 2) else {

@@ -121,16 +121,18 @@ package final class RedisNode {
         case .databaseSize: writer.integer(Int64(clamping: ring?.keysLed.keys ?? 0))
         case .scan: return .job(ScanJob(try ScanRequest(command)))
         case .keys: return .job(KeysJob(command[1]))
-        case .randomKey: return .job(ClosureJob { $0.drawKey() })
+        case .randomKey: return .job(RandomKeyJob())
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
             if let series = try conversation.flushOfOwnSlots(command) { return .job(series) }
             writer.ok()
         case .script: return .job(try takeScript(command))
-        case .function: return .job(RedisConversation.running(function: command))
+        case .function: return .job(FunctionJobs.running(function: command))
         case .client: return try takeClient(command, of: conversation, &writer)
         case .acl: return try takeACL(command, of: conversation, &writer)
-        case .cluster: return try takeCluster(command, &writer)
+        case .cluster:
+            guard let ring else { throw RedisFault(.unavailable("this node stops")) }
+            return try ClusterCommand(ring: ring, redirects: redirects).take(command, &writer)
         case .config: return try takeConfig(command, &writer)
         case .info: writer.text(information(command, asReplica: conversation.session.isOfReplica))
         case .role: role(asReplica: conversation.session.isOfReplica).write(to: &writer)
@@ -151,6 +153,21 @@ package final class RedisNode {
         case .debug: try takeDebug(command, &writer)
         }
         return .answered
+    }
+
+    /// The refusals begin as that of a Redis without cluster mode. A node that sends MOVED always answers.
+    private func checkAnswersCluster(to session: borrowing RedisSession) throws(RedisFault) {
+        guard session.layout != .single, !session.isOfReplica else { throw .noCluster }
+        switch redirects ? .yes : ring?.ringParameters.clusterCommands ?? .auto {
+        case .yes: break
+        case .no: throw .noCluster
+        case .auto where answersClusterProbes && ring?.ringParameters[Parameter.Key(.clusterCommands)] == nil: break
+        case .auto:
+            guard ClusterCommands.isProbing(library: session.library) else { break }
+            throw RedisFault(
+                "ERR This instance has cluster support disabled for this library: give it one address, "
+                    + "or run torc RING cluster-commands=yes")
+        }
     }
 
     /// The commands that need no connection, change nothing and ask no other node.

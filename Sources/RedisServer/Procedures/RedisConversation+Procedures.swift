@@ -63,7 +63,9 @@ extension RedisConversation {
             return say(writer.output)
         }
         let functions: FunctionSet? = functions ?? currentFunctions
-        if functions == nil, call.uses(.function) { return schedule(Self.readingFunctions { $0.carryOut(call, functions: $1) }) }
+        if functions == nil, call.uses(.function) {
+            return schedule(FunctionJobs.readingLibraries { $0.carryOut(call, functions: $1) })
+        }
         let isBySHA: Bool = call.uses(.sha)
         if !hasLease, isBySHA || call.uses(.text), redis.scriptLease.mustRenew(toFind: isBySHA) {
             return schedule(Self.renewingScriptLease(toFind: isBySHA) { $0.carryOut(call, hasLease: true, functions: functions) })
@@ -73,9 +75,10 @@ extension RedisConversation {
                 call, session.version, scripts: redis.scripts, functions: functions, rights: session.rights)
             if !prepared.missing.isEmpty {
                 guard hasAskedRing else {
-                    return fetchScripts(prepared.missing) {
-                        $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
-                    }
+                    return schedule(
+                        ScriptFetchJob(prepared.missing) {
+                            $0.carryOut(call, hasAskedRing: true, hasLease: true, functions: functions)
+                        })
                 }
                 guard call.transaction != nil else { throw .noScript }
             }

@@ -3,13 +3,10 @@ import TorcProcedures
 import TorcProtocol
 import TorcRedis
 
-/// FUNCTION and FCALL on a Redis connection.
-extension RedisConversation {
-    /// The libraries that all commands in the read buffer may use; nil if the ring has to be asked.
-    var currentFunctions: FunctionSet? { readFunctions?.inputCount == inputCount ? readFunctions?.set : nil }
-
+/// The jobs of FUNCTION and FCALL on a Redis connection.
+enum FunctionJobs {
     /// The commands that have arrived when the read begins share its result.
-    static func readingFunctions(before goOn: @escaping (RedisConversation, FunctionSet) -> Void) -> any RedisJob {
+    static func readingLibraries(before goOn: @escaping (RedisConversation, FunctionSet) -> Void) -> any RedisJob {
         ClosureJob { conversation in
             let inputCount: UInt64 = conversation.inputCount
             conversation.redis.functions.read(orElse: { [weak conversation] in conversation?.finish(with: $0) }) {

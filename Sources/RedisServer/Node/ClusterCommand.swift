@@ -5,44 +5,32 @@ import TorcProtocol
 import TorcRedis
 
 /// CLUSTER: the table of slots in the forms that clients of Redis Cluster read.
-extension RedisNode {
-    /// The refusals begin as that of a Redis without cluster mode. A node that sends MOVED always answers.
-    func checkAnswersCluster(to session: borrowing RedisSession) throws(RedisFault) {
-        guard session.layout != .single, !session.isOfReplica else { throw .noCluster }
-        switch redirects ? .yes : ring?.ringParameters.clusterCommands ?? .auto {
-        case .yes: break
-        case .no: throw .noCluster
-        case .auto where answersClusterProbes && ring?.ringParameters[Parameter.Key(.clusterCommands)] == nil: break
-        case .auto:
-            guard ClusterCommands.isProbing(library: session.library) else { break }
-            throw RedisFault(
-                "ERR This instance has cluster support disabled for this library: give it one address, "
-                    + "or run torc RING cluster-commands=yes")
-        }
-    }
+struct ClusterCommand {
+    let ring: any RingView
+    /// True in cluster mode.
+    let redirects: Bool
 
-    func takeCluster(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> Taken {
-        guard let ring else { throw RedisFault(.unavailable("this node stops")) }
-        let name = command.slice(1).text.lowercased()
+    func take(_ command: RESPCommand, _ writer: inout RESPWriter) throws(RedisFault) -> RedisNode.Taken {
+        let name: String = command.slice(1).text.lowercased()
         switch (name, command.count) {
-        case ("slots", 2): writeSlots(ring, &writer)
-        case ("shards", 2): writeShards(ring, &writer)
-        case ("nodes", 2): writer.text(lines(ring, master: onlyMaster(of: ring)))
-        case ("leaders", 2): writer.text(lines(ring, master: nil))
-        case ("info", 2): writer.text(summary(ring))
+        case ("slots", 2): writeSlots(&writer)
+        case ("shards", 2): writeShards(&writer)
+        case ("nodes", 2): writer.text(lines(master: onlyMaster))
+        case ("leaders", 2): writer.text(lines(master: nil))
+        case ("info", 2): writer.text(summary)
         case ("myid", 2), ("myshardid", 2): writer.bulk(ring.member.clusterID)
-        case ("links", 2): writeLinks(ring, &writer)
+        case ("links", 2): writeLinks(&writer)
         case ("keyslot", 3): writer.integer(Slot(key: command[2]).index)
         case ("countkeysinslot", 3):
             guard let slot = Slot(Int(clamping: try command.integer(2))) else { throw RedisFault("ERR Invalid slot") }
-            return .job(ClosureJob { $0.listKeys(in: slot, countMax: nil) })
+            return .job(SlotKeysJob(slot, countMax: nil))
         case ("getkeysinslot", 4):
-            let number = try command.integer(2)
-            let count = try command.integer(3)
+            let number: Int64 = try command.integer(2)
+            let count: Int64 = try command.integer(3)
             guard count >= 0, let slot = Slot(Int(clamping: number)) else {
                 throw RedisFault("ERR Invalid slot or number of keys")
             }
-            return .job(ClosureJob { $0.listKeys(in: slot, countMax: Int(min(count, 1_000_000))) })
+            return .job(SlotKeysJob(slot, countMax: Int(min(count, 1_000_000))))
         case ("slots", _), ("shards", _), ("nodes", _), ("info", _), ("myid", _), ("links", _), ("keyslot", _),
             ("countkeysinslot", _), ("getkeysinslot", _):
             throw .arity("cluster|\(name)")
@@ -52,18 +40,18 @@ extension RedisNode {
     }
 
     /// Nil in cluster mode. Otherwise every node answers for the whole ring, so a client that adds up the masters must find only one.
-    private func onlyMaster(of ring: any RingView) -> Member? {
+    private var onlyMaster: Member? {
         redirects ? nil : ring.configuration(of: Slot(key: []))?.primary
     }
 
-    private func table(of ring: any RingView) -> SlotLeaders {
-        onlyMaster(of: ring).map(SlotLeaders.init(only:)) ?? SlotLeaders(ring)
+    private var leaders: SlotLeaders {
+        onlyMaster.map(SlotLeaders.init(only:)) ?? SlotLeaders(ring)
     }
 
-    private func writeSlots(_ ring: any RingView, _ writer: inout RESPWriter) {
+    private func writeSlots(_ writer: inout RESPWriter) {
         // Only each range's leader is listed: every node leads some slots, and clients keep one role per address.
-        let records = records(ring)
-        let ranges = table(of: ring).ranges.filter { records[$0.primary] != nil }
+        let records: [Member: RingRecord] = recordsByMember
+        let ranges = leaders.ranges.filter { records[$0.primary] != nil }
         writer.array(ranges.count)
         for range in ranges {
             writer.array(3)
@@ -77,8 +65,8 @@ extension RedisNode {
         }
     }
 
-    private func writeShards(_ ring: any RingView, _ writer: inout RESPWriter) {
-        let (table, master): (SlotLeaders, Member?) = (self.table(of: ring), onlyMaster(of: ring))
+    private func writeShards(_ writer: inout RESPWriter) {
+        let (table, master): (SlotLeaders, Member?) = (leaders, onlyMaster)
         let shards: [RingRecord] = ring.nodes.filter { master == nil || $0.member == master }
         writer.array(shards.count)
         for record in shards {
@@ -107,14 +95,14 @@ extension RedisNode {
         }
     }
 
-    private func lines(_ ring: any RingView, master: Member?) -> String {
+    private func lines(master: Member?) -> String {
         let table: SlotLeaders = master.map(SlotLeaders.init(only:)) ?? SlotLeaders(ring)
         return ring.nodes.map { record in
-            let address = "\(record.address.host):\(record.address.port)@\(record.address.port)"
+            let address: String = "\(record.address.host):\(record.address.port)@\(record.address.port)"
             let followed: Member? = master == record.member ? nil : master
             let flags: String = (record.member == ring.member ? "myself," : "") + (followed == nil ? "master" : "slave")
-            let isAlive = ring.isAlive(record.node)
-            let slots = table.led(by: record.member).map { range in
+            let isAlive: Bool = ring.isAlive(record.node)
+            let slots: [String] = table.led(by: record.member).map { range in
                 range.first == range.last ? "\(range.first)" : "\(range.first)-\(range.last)"
             }
             return
@@ -125,9 +113,9 @@ extension RedisNode {
         }.joined()
     }
 
-    private func summary(_ ring: any RingView) -> String {
-        let table = SlotLeaders(ring)
-        let led = table.ranges.filter { ring.isAlive($0.primary.node) }.reduce(0) { $0 + $1.last - $1.first + 1 }
+    private var summary: String {
+        let table: SlotLeaders = SlotLeaders(ring)
+        let led: Int = table.ranges.filter { ring.isAlive($0.primary.node) }.reduce(0) { $0 + $1.last - $1.first + 1 }
         let fields: [(String, String)] = [
             ("cluster_state", ring.isReady && ring.outage == nil && led == Slot.count ? "ok" : "fail"),
             ("cluster_slots_assigned", "\(table.slots)"), ("cluster_slots_ok", "\(led)"),
@@ -139,8 +127,8 @@ extension RedisNode {
         return fields.map { "\($0):\($1)\r\n" }.joined()
     }
 
-    private func writeLinks(_ ring: any RingView, _ writer: inout RESPWriter) {
-        let linked = ring.nodes.filter { ring.linkedNodes.contains($0.node) }
+    private func writeLinks(_ writer: inout RESPWriter) {
+        let linked: [RingRecord] = ring.nodes.filter { ring.linkedNodes.contains($0.node) }
         writer.array(linked.count)
         for record in linked {
             writer.map(6)
@@ -159,7 +147,7 @@ extension RedisNode {
         }
     }
 
-    private func records(_ ring: any RingView) -> [Member: RingRecord] {
+    private var recordsByMember: [Member: RingRecord] {
         Dictionary(ring.nodes.map { ($0.member, $0) }, uniquingKeysWith: { first, _ in first })
     }
 }
@@ -167,7 +155,7 @@ extension RedisNode {
 extension Member {
     /// 40 hexadecimal digits, as Redis Cluster names its nodes.
     var clusterID: String {
-        let hashes = (0..<3).map { XXH3.hash(Array("\($0) \(node.text) \(disk.rawValue)".utf8)) }
+        let hashes: [UInt64] = (0..<3).map { XXH3.hash(Array("\($0) \(node.text) \(disk.rawValue)".utf8)) }
         return String(hashes.map(Hex.padded).joined().prefix(40))
     }
 }
