@@ -67,6 +67,28 @@ final class HotKeyTests: XCTestCase {
         #endif
     }
 
+    func test_group_staysTogether_whenOneOfItsClientsGivesUp() throws {
+        let ring = makeRing()
+        let (a, b, host) = (Self.accounts[0], Self.accounts[1], ring.nodes.hosts[0])
+        let coordinator = try XCTUnwrap(host.node?.coordinator)
+        var procedure = Procedure(
+            ["incr", "decr"].map { RESPCommand([Array($0.utf8), Array(($0 == "incr" ? a : b).utf8)]) }, in: .zero, .two,
+            isWrite: true)
+        // A suspect script takes the general route.
+        (procedure.spansSlots, procedure.lossesMax) = (true, 1)
+        let tokens = (1...20).map { UInt64($0) << 48 }
+        ring.nodes.turn(host) { _ in
+            for token in tokens {
+                coordinator.submit(.procedure(procedure), key: [], slot: slot(a), consistency: .quorum, token: token)
+            }
+            coordinator.abandonRequests(before: [tokens[5] + 1])
+        }
+        XCTAssertTrue(ring.nodes.run(until: { tokens.allSatisfy { host.answers[$0] != nil } }))
+        XCTAssertEqual(host.answers[tokens[5]], .abandoned)
+        XCTAssertEqual(DatabaseRing.text(of: host.answers[tokens[19]]), ":19 :-19")
+        XCTAssertLessThanOrEqual(coordinator.crossSlot.counts.runs, 4)
+    }
+
     func test_watch_inASharedTransaction_seesTheWritesOfEarlierOnes() {
         let ring = makeRing()
         let (a, b, host) = (Self.accounts[0], Self.accounts[1], ring.nodes.hosts[0])

@@ -68,7 +68,7 @@ final class CrossSlotDriver {
     private func compute() {
         guard let run, let runner = service.runState.runner else { return end(with: .refused(.otherSlot)) }
         if let error = interruption { return end(with: .refused(error)) }
-        if requests.contains(where: { coordinator.isAbandoned($0.token) }) { return abandonAttempt(after: .abandoned) }
+        if requests.contains(where: { coordinator.isAbandoned($0.token) }) { return dropAbandoned() }
         if run.isLarge || run.shouldWait && coordinator.crossSlot.hasThreadToWait { needsThread = true }
         if requests.count > 1, needsThread || run.shortage != nil { return separate() }
         if let reason = run.shortage { return end(with: .full(reason)) }
@@ -212,6 +212,16 @@ final class CrossSlotDriver {
         guard let (followers, slots) = queue.take() else { return }
         for slot in slots { coordinator.crossSlot.closeQueue(at: slot, behind: self) }
         coordinator.crossSlot.begin(followers: followers, haveWaitedInVain: haveWaitedInVain)
+    }
+
+    /// Ends the requests whose clients have given up. The others start again, and stay together.
+    private func dropAbandoned() {
+        let abandoned: [CrossSlotRequest] = requests.filter { coordinator.isAbandoned($0.token) }
+        guard abandoned.count < requests.count else { return end(with: .abandoned) }
+        requests.removeAll { coordinator.isAbandoned($0.token) }
+        endAttempt()
+        for request in abandoned { coordinator.crossSlot.conclude(request, with: .abandoned) }
+        beginAttempt()
     }
 
     /// Gives each request its own driver, so that one cannot make the others fail.

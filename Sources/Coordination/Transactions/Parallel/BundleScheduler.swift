@@ -202,6 +202,10 @@ package final class BundleScheduler: CoordinatorPart {
                 }
                 request.onOutcome(outcome)
             }
+        case .unfit where requests.count > 1 && requests.contains(where: isAbandoned):
+            let others: [Request] = requests.filter { !isAbandoned($0) }
+            for request in requests.filter(isAbandoned) { request.onOutcome(.abandoned) }
+            if !others.isEmpty { begin(others, locksFirst: true) }
         // One bundle must not send the others down the general route.
         case .unfit where requests.count > 1: for request in requests { begin([request], locksFirst: true) }
         case .unfit: requests[0].onOutcome(.refused(.otherSlot))
