@@ -35,6 +35,36 @@ extension ProcedureRun {
             lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)))
     }
 
+    /// The same for a transaction, which has no script. One with long replies is left to a procedure.
+    @inline(never)
+    func run(transaction: CommandView, seed: UInt64) -> CommandResult? {
+        begin(in: transaction.database, seed: seed, hasRoom: true)
+        context.pieces.bytesMax = Limits.largeValueBytes
+        joinedReplies.removeAll(keepingCapacity: true)
+        draft.settle()
+        let start: Draft.Mark = draft.mark()
+        let isDone: Bool = transaction.forEachCommand { arguments in
+            let mark: Draft.Mark = draft.mark()
+            let fault: RedisFault? = run(arguments, transaction.version, script: { nil }, from: mark).fault
+            if fault == nil { draft.forget(mark, within: start) }
+            guard fault?.limit == nil, !isLate(after: Self.stepsPerCommand), reply.bytes.isEmpty, context.pieces.rest == nil,
+                joinedReplies.count + context.reply.output.count <= Limits.largeValueBytes
+            else { return false }
+            context.reply.output.withWhole { joinedReplies.append(contentsOf: $0) }
+            return true
+        }
+        guard isDone else {
+            if share.isUsedUp, !hasLeftSlot, !hasYielded, !awaitsWaiters { view?.noteOverrun() }
+            draft.undo(to: start)
+            reply = ProcedureReply()
+            return nil
+        }
+        awaitedKeys?.endCommand()
+        return CommandResult(
+            reply: joinedReplies.withUnsafeBytes { $0 }, withMessages: nil,
+            lookups: (UInt16(clamping: context.lookups.all), UInt16(clamping: context.lookups.misses)))
+    }
+
     /// Only a bundle has commands with more than `CommandView.argumentCountMax` arguments.
     @inline(never)
     private func runLong(_ command: CommandView, from start: Draft.Mark) -> (isQuick: Bool, fault: RedisFault?)? {

@@ -12,7 +12,7 @@ typealias Words = UnsafeBufferPointer<Bytes>
 /// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
 final class ProcedureRun {
     /// The work of a command beside what its handler counts.
-    private static let stepsPerCommand: Int = 32
+    static let stepsPerCommand: Int = 32
     /// A command with more words goes straight into slices.
     private static let wordsAtOnceMax: Int = 8_192
     /// Looks at the clock after which no further command that stands alone begins.
@@ -35,6 +35,8 @@ final class ProcedureRun {
     /// Its reply is that of the latest command.
     let context: Context
     var reply = ProcedureReply()
+    /// The replies of a transaction that runs from its buffer.
+    var joinedReplies: [UInt8] = []
     /// Of the script that runs: where it began, whether it may write, whether a limit has refused one of its commands, and the
     /// interpreter that has a function's variables.
     var script: (start: Draft.Mark, mayWrite: Bool, hasMetLimit: Bool, library: Lua?)?

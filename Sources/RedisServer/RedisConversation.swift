@@ -20,6 +20,7 @@ final class RedisConversation: Conversation {
         case plainSet(Slot, RESPVersion)
         /// Any other command from the read buffer, with its index in the command table.
         case command(Slot, place: UInt16, publishes: Bool)
+        case transaction(TransactionReader.Open)
         /// A bare GET that came through the session, and may be answered by any copy.
         case get(Slot, RESPVersion)
         /// A bare GET or SET whose reply is not written: CLIENT REPLY.
@@ -114,6 +115,8 @@ final class RedisConversation: Conversation {
     /// The libraries that all commands in the read buffer may use; nil if the ring has to be asked.
     var currentFunctions: FunctionSet? { readFunctions?.inputCount == inputCount ? readFunctions?.set : nil }
 
+    private var transactions: TransactionReader { TransactionReader(conversation: self) }
+
     var speaks: ProtocolKind { .resp }
     var openRequests: Int { answers.count }
     var answerBytes: Int { answers.bytes &+ pieceBytes &+ (publisherReplies?.bytes ?? 0) }
@@ -181,7 +184,9 @@ final class RedisConversation: Conversation {
         }
         followOrder()
         if isStrict, bundleJob.beginIfWorthwhile() { return .taken }
-        if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax) || queueCommands() {
+        if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax)
+            || transactions.take(openMax: openMax)
+        {
             return reader.pendingBytes == 0 ? .takenAll : .taken
         }
         if mustNextCommandWait() {
@@ -255,6 +260,7 @@ final class RedisConversation: Conversation {
             answer(sequence, version) { $0.replyToSet(outcome) }
         case .command(let slot, let place, _):
             complete(sequence, commandAt: Int(place), in: slot, with: outcome, servedBy: server)
+        case .transaction(let open): transactions.complete(sequence, of: open, with: outcome, servedBy: server)
         case .muted(let slot):
             note(outcome, slot)
             answers.answer(sequence) { _, _ in }

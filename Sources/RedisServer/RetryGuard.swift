@@ -71,6 +71,9 @@ final class RetryGuard {
         switch open {
         case .get, .plainGet, .plainSet: break
         case .command: _ = conversation.takePieces(of: sequence)
+        case .transaction(let open):
+            refuse(sequence, retryable: fault, after: open.repliesBeforeExec)
+            return true
         case .procedure(let prepared, _, isMuted: false): prepared.note(outcome)
         case .procedure, .series, .part, .muted, .bundle, .question: return false
         }
@@ -91,9 +94,10 @@ final class RetryGuard {
     }
 
     /// Answers an open request with `TRYAGAIN` if that is safe, and else with `UNAVAILABLE`.
-    func refuse(_ sequence: UInt64, retryable fault: RedisFault) {
-        guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: nil) }
-        conversation.answers.answer(sequence) { _, _ in }
+    /// - Parameter replies: those that go before it.
+    func refuse(_ sequence: UInt64, retryable fault: RedisFault, after replies: Output = Output()) {
+        guard isLastSent(sequence) else { return write(fault.withoutRetry, to: sequence, command: nil, after: replies) }
+        conversation.answers.answer(sequence) { _, output in output += replies }
         hold(fault, command: nil)
     }
 
@@ -128,11 +132,14 @@ final class RetryGuard {
             && (conversation.nextJob == nil || conversation.nextJob is Barrier) && !conversation.hasUntakenInput
     }
 
-    private func write(_ fault: RedisFault, to sequence: UInt64, command: Int?) {
+    private func write(_ fault: RedisFault, to sequence: UInt64, command: Int?, after replies: Output = Output()) {
         var writer = RESPWriter(conversation.session.version)
         writer.refuse(fault)
         conversation.noteError(writer.output, place: command)
-        conversation.answers.answer(sequence) { _, output in output += writer.output }
+        conversation.answers.answer(sequence) { _, output in
+            output += replies
+            output += writer.output
+        }
     }
 
     // MARK: Shedding

@@ -24,7 +24,8 @@ TIERS = {
     Tier.GATE: named('Integration.', 'AtomicTests BackupTests CrashTests FullDiskTests OldFolderTests PauseTests RingChangeTests '
                                       'SyncTests TortureTests')
     | named('clients.test_', 'across_databases backup backup_configuration collections cross_slot databases degraded differential '
-                             'late_writes lua membership one_moment one_shard order pauses pubsub scripts streams transactions'),
+                             'late_writes lua membership one_moment one_shard order pauses pubsub scripts streams transactions '
+                             'whole_transactions'),
     Tier.ALL: named('SimulatorTests.', 'DebugBuildTests FreshSeedTests'),
 }
 LANES = {

@@ -78,7 +78,7 @@ final class RequestRunTests: XCTestCase {
             resp.withUnsafeBytes { bytes in
                 let command = CommandView(
                     bytes, script: number % 4 == 3 ? nil : scripts[number % 4], in: Database(number: UInt8(number)),
-                    CommandView.Flags(rawValue: UInt8(number % 8)))
+                    CommandView.Flags(rawValue: UInt8(number % 16)))
                 let view = RequestView(
                     .command(command), slot: Slot(key: []), key: .init(rebasing: bytes[..<2]), consistency: .all)
                 _ = run.append(view, RequestRun.Address(number: UInt64(number), epoch: 1))

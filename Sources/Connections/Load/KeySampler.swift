@@ -99,8 +99,10 @@ package final class KeySampler {
     }
 
     private func add(_ view: CommandView, weight: Int) {
-        let command: RESPCommand? = view.withArguments { arguments in RESPCommand(count: arguments.count) { arguments[$0] } }
-        if let command { add(command, in: view.database, weight: weight) }
+        _ = view.forEachCommand { arguments in
+            add(RESPCommand(count: arguments.count) { arguments[$0] }, in: view.database, weight: weight)
+            return true
+        }
     }
 
     private func add(_ command: RESPCommand, in database: Database, weight: Int) {

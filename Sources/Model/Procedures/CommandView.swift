@@ -1,7 +1,7 @@
 import TorcBase
 
-/// One command in the bytes that its client sent. It stands for a procedure of that command alone, and is valid only within the call
-/// that is given it.
+/// One command, or the commands of a transaction, in the bytes that the client sent. It stands for a procedure of just those, and is valid
+/// only within the call that is given it.
 package struct CommandView {
     package static let argumentCountMax: Int = 64
 
@@ -20,6 +20,8 @@ package struct CommandView {
         package static var writes: Flags { Flags(rawValue: 1) }
         package static var addsData: Flags { Flags(rawValue: 2) }
         package static var resp3: Flags { Flags(rawValue: 4) }
+        /// The bytes are what stood between MULTI and EXEC. The replies may come as one piece, or as one each.
+        package static var transaction: Flags { Flags(rawValue: 8) }
     }
 
     package init(_ resp: UnsafeRawBufferPointer, script: Script? = nil, in database: Database, _ flags: Flags) {
@@ -30,6 +32,7 @@ package struct CommandView {
     }
 
     package var isWrite: Bool { flags.contains(.writes) }
+    package var isTransaction: Bool { flags.contains(.transaction) }
     package var version: RESPVersion { flags.contains(.resp3) ? .three : .two }
 
     /// - Returns: nil if the bytes are no command, which only a peer can cause.
@@ -38,11 +41,28 @@ package struct CommandView {
         resp.withCommand(at: 0, bulkBytesMax: Limits.largeValueBytes) { arguments, _ in body(arguments) }
     }
 
+    /// Shows the arguments of each command, for as long as `body` returns true.
+    /// - Returns: true if it has shown all.
+    @inline(__always)
+    package func forEachCommand(_ body: (UnsafeBufferPointer<UnsafeRawBufferPointer>) -> Bool) -> Bool {
+        var offset: Int = 0
+        while offset < resp.count {
+            let size: Int? = resp.withCommand(at: offset, bulkBytesMax: Limits.largeValueBytes) { body($0) ? $1.count : 0 }
+            guard let size, size > 0 else { return false }
+            offset += size
+        }
+        return true
+    }
+
     /// A copy that can wait, and be sent again.
     package var procedure: Procedure {
-        let command: RESPCommand? = withArguments { arguments in RESPCommand(count: arguments.count) { arguments[$0] } }
-        var procedure: Procedure = Procedure(command.map { [$0] } ?? [], in: database, version, isWrite: isWrite)
-        procedure.manner = .alone
+        var commands: [RESPCommand] = []
+        let isWhole: Bool = forEachCommand { arguments in
+            commands.append(RESPCommand(count: arguments.count) { arguments[$0] })
+            return true
+        }
+        var procedure: Procedure = Procedure(isWhole ? commands : [], in: database, version, isWrite: isWrite)
+        procedure.manner = isTransaction ? .whole : .alone
         if flags.contains(.addsData) { procedure.need = .room }
         if let script {
             procedure.scripts = [script.takeUnretainedValue()]

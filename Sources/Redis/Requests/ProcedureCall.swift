@@ -96,8 +96,9 @@ package struct ProcedureCall: Equatable, Sendable {
         _ outcome: Outcome, at now: Timestamp, to writer: inout RESPWriter, serve: (RESPCommand, inout RESPWriter) -> Void
     ) {
         if case .aborted = outcome { return writer.nullArray() }
-        if case .full = outcome, transaction != nil { return writer.refuse(.execAborted(by: RedisFault(outcome).bytes)) }
-        guard var reply = outcome.procedureReply else { return writer.refuse(RedisFault(ofProcedure: outcome)) }
+        guard var reply = outcome.procedureReply else {
+            return writer.refuse(transaction == nil ? RedisFault(ofProcedure: outcome) : RedisFault(ofTransaction: outcome))
+        }
         writer.output.bytes.reserveCapacity(writer.output.bytes.count + min(reply.bytes.count, Limits.largeValueBytes) + 8)
         guard let transaction else { return Self.writeNext(of: &reply, to: &writer, serve) }
         var (index, hidden): (Int, ArraySlice<Int>) = (0, selections[...])
@@ -130,5 +131,10 @@ extension RedisFault {
         case .refused(let fault): self.init(fault)
         default: self.init(outcome)
         }
+    }
+
+    /// The same for an EXEC.
+    package init(ofTransaction outcome: Outcome) {
+        if case .full = outcome { self = .execAborted(by: RedisFault(outcome).bytes) } else { self.init(ofProcedure: outcome) }
     }
 }

@@ -11,39 +11,6 @@ extension RedisConversation {
     /// Bytes of script texts that one connection may have under way.
     static let scriptBytesUnderWayMax: Int = 4 << 20
 
-    /// Queues the commands on keys that come next in a transaction, which then share one copy.
-    /// - Returns: whether any was taken up.
-    func queueCommands() -> Bool {
-        guard session.isQueueing, redis.takesPlain, subscriber == nil else { return false }
-        guard let database = session.queueDatabase, clients.ring?.memoryRefusal(in: database) == nil else { return false }
-        return withUnsafeTemporaryAllocation(of: Unmanaged<CommandInfo>.self, capacity: LookAhead.countMax) { infos in
-            // Counted first, so that the copy holds nothing that the transaction's size leaves out.
-            var (count, size): (Int, Int) = (0, 0)
-            func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
-                guard let info = CommandTable.find(arguments[0]), info.isForSeries, info.accepts(count: arguments.count) else {
-                    return false
-                }
-                infos.initializeElement(at: count, to: Unmanaged.passUnretained(info))
-                (count, size) = (count + 1, size + resp.count)
-                return count < infos.count
-            }
-            while reader.showWords(behind: size, add) {}
-            guard count > 0 else { return false }
-            var (queued, queuedSize): (Int, Int) = (0, 0)
-            _ = reader.peek(behind: 0, countMax: count) { command, size in
-                let info: CommandInfo = infos[queued].takeUnretainedValue()
-                guard session.tryToQueue(command, info) else { return false }
-                redis.counters.take(info.place, isRejected: false)
-                (queued, queuedSize) = (queued + 1, queuedSize + size)
-                return true
-            }
-            guard queued > 0 else { return false }
-            reader.skip(bytes: queuedSize)
-            say { for _ in 0..<queued { $0.simple("QUEUED") } }
-            return true
-        }
-    }
-
     /// - Parameters:
     ///   - hasAskedRing: true if the scripts that this node lacks have been fetched.
     ///   - hasLease: true if the `ScriptLease` was renewed for this call.

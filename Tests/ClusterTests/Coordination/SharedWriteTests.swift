@@ -31,13 +31,15 @@ final class SharedWriteTests: XCTestCase {
         }
     }
 
+    /// `&` separates the commands of a transaction.
     private func submit(_ words: [String], at node: RingNode, _ host: TestHost, in ring: DatabaseRing, _ showsVersion: Bool) {
         var resp = RESPWriter(.two)
-        resp.bulks(words.map { Array($0.utf8) })
+        for command in words.split(separator: "&") { resp.bulks(command.map { Array($0.utf8) }) }
         let bytes = words[0] == "SET" ? Array(words[2].utf8) : resp.output.bytes
         ring.name(words.count > 1 ? words[1] : "").withUnsafeBytes { key in
             bytes.withUnsafeBytes { bytes in
-                let command = CommandView(bytes, script: nil, in: DatabaseRing.one, .writes)
+                let command = CommandView(
+                    bytes, script: nil, in: DatabaseRing.one, words.contains("&") ? [.writes, .transaction] : .writes)
                 let kind: RequestView.Kind = words[0] == "SET" ? .set(bytes) : words[0] == "GET" ? .get : .command(command)
                 let view = RequestView(kind, slot: DatabaseRing.slot, key: key, consistency: .quorum, showsVersion: showsVersion)
                 _ = [view].withUnsafeBufferPointer {
@@ -83,6 +85,25 @@ final class SharedWriteTests: XCTestCase {
             XCTAssertEqual(result.entries, 1)
             XCTAssertEqual(ring.run("mget n k; lrange list 0 -1"), "*2 2 6 *1 b")
         }
+    }
+
+    func test_transactions_shareAnEntry_andAFailedCommandUndoesOnlyItself() {
+        let ring = DatabaseRing()
+        for host in [ring.leader, ring.followers[0]] {
+            ring.run("del n list")
+            let result = run(
+                "incr n & rpush list a; incr n; rpush list b & lpush n x & incr n & lrange list 0 -1", at: host, in: ring)
+            XCTAssertEqual(
+                result.replies, ":1 :1 :2 :2 -WRONGTYPE Operation against a key holding the wrong kind of value :3 *2 a b")
+            XCTAssertEqual(result.entries, 1)
+        }
+    }
+
+    func test_transaction_thatIsGivenUpHalfway_runsOnceAsAProcedure() {
+        let ring = DatabaseRing()
+        ring.run("setrange long 100000 x")
+        let result = run("incr n; incr n & rpush list a & get long & incr n; incr n & llen list", at: ring.followers[0], in: ring)
+        XCTAssertEqual(result.replies?.split(separator: " ").filter { $0.count < 9 }, [":1", ":2", ":1", ":3", ":4", ":1"])
     }
 
     func test_longPipeline_takesSeveralEntries() {

@@ -274,14 +274,16 @@ extension SimulatedNode: Replies {
             guard case .set(.plain(let value)) = write.action, write == Write(write.action, for: .forever) else { return false }
             value.withUnsafeBytes { take(.set($0), key, slot, consistency, token) }
         case .procedure(let procedure):
-            guard procedure.commands.count == 1, case let command = procedure.commands[0],
-                command.count <= CommandView.argumentCountMax
+            let isTransaction: Bool = procedure.commands.count > 1
+            guard !isTransaction || procedure.mayRunFromBuffer,
+                procedure.commands.allSatisfy({ $0.count <= CommandView.argumentCountMax }), !procedure.isInquiry
             else { return false }
             var resp: RESPWriter = RESPWriter(.two)
-            resp.bulks((0..<command.count).map { command[$0] })
+            for command in procedure.commands { resp.bulks((0..<command.count).map { command[$0] }) }
+            if isTransaction { transactionTokens.insert(token) }
             resp.output.bytes.withUnsafeBytes { bytes in
-                let view: CommandView = CommandView(
-                    bytes, script: procedure.scripts.first ?? nil, in: procedure.database, procedure.isWrite ? .writes : [])
+                let flags: CommandView.Flags = [procedure.isWrite ? .writes : [], isTransaction ? .transaction : []]
+                let view: CommandView = CommandView(bytes, script: procedure.scripts.first ?? nil, in: procedure.database, flags)
                 withExtendedLifetime(procedure) { take(.command(view), [], slot, consistency, token) }
             }
         default: return false
@@ -313,6 +315,7 @@ extension SimulatedNode: Replies {
     package func complete(_ token: UInt64, with outcome: Outcome, servedBy server: NodeID) {
         guard mayAct() else { return }
         foundTogether[token] = nil
+        let outcome: Outcome = transactionTokens.remove(token) == nil ? outcome : outcome.withSeparateReplies
         // It hears of it when the turn is over.
         world.schedule(after: draws.duration(in: .zero ... .microseconds(200))) { [unowned self] in
             world.answered(token & (1 << Workload.tokenBits - 1), with: outcome, by: server, at: self)

@@ -54,6 +54,8 @@ package final class SimulatedNode {
     private var inbox: [(RingNode) -> Void] = []
     /// What GETs found that wait for its confirmation.
     var foundTogether: [UInt64: Outcome] = [:]
+    /// The open transactions that were sent from a buffer.
+    var transactionTokens: Set<UInt64> = []
     private var isTurnDue = false
     private var isTurning = false
     private var isWakeDue = false
