@@ -47,7 +47,7 @@ extension Coordinator {
     @inline(__always)
     func gatherOwn(_ request: RequestView, token: UInt64, for replica: Replica) -> Bool {
         guard request.mayShareEntry,
-            ownWrites != nil || (replica.memberCount > 1 || replicator.isPersistent) && service.sharedWrites.isEnabled
+            ownWrites != nil || (replica.memberCount > 1 || replicator.isPersistent) && service.sharedWrites.mayTake(request)
         else { return false }
         guard request.isShort else {
             runOwnWrites()

@@ -1,8 +1,10 @@
 import TorcModel
 
 extension RedisSession {
-    /// Whether every command has to go through `take`, to be tracked or to be sent to the leader.
-    var isTrackingCommands: Bool { tracking.map { $0.tracksReads || $0.isCachingSet || consistency == .one } ?? false }
+    /// Whether every command has to go through `take`: to be tracked, to be sent to the leader, or to get a log entry of its own.
+    var isTrackingCommands: Bool {
+        tracking.map { $0.tracksReads || $0.isCachingSet || $0.ignoresOwnWrites || consistency == .one } ?? false
+    }
 
     /// Uses up CLIENT CACHING as Redis does: it outlasts other CLIENT commands, and holds for a whole transaction.
     /// - Parameter step: what `take` has just made of `command`.

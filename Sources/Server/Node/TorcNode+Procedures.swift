@@ -26,7 +26,8 @@ extension TorcNode {
         let coordinator: Coordinator = ringNode.coordinator
         redis.hasPeers = { [unowned replicator = ringNode.replicator] in !replicator.hasNoPeers }
         redis.sharesEntries = { [unowned service = ringNode.service] in
-            service.sharedWrites.isEnabled && (service.replicator.isPersistent || !service.replicator.hasNoPeers)
+            service.sharedWrites.isEnabled && !service.earlyAnswers.asyncDatabases.areAny
+                && (service.replicator.isPersistent || !service.replicator.hasNoPeers)
         }
         coordinator.crossSlot.mayEscalate = { [unowned redis] in redis.mayEscalate($0) }
         redis.runner.log = { [log = log.unrecorded] line, level in

@@ -128,10 +128,25 @@ final class SharedWriteTests: XCTestCase {
         }
     }
 
-    func test_withKeyspaceEvents_nothingIsShared() {
+    func test_keyspaceEvents_ofASharedEntry_areThoseOfItsWrites_inTheirOrder() {
         let ring = DatabaseRing()
-        ring.leader.node?.service.keyEvents.onKeyEvent = { _ in }
-        XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 3)
+        var events: [String] = []
+        ring.leader.node?.service.keyEvents.onKeyEvent = {
+            events.append("\($0.kind) \(String(decoding: $0.key, as: UTF8.self))")
+        }
+        let text = "SET k 1; SET k 2; lpush k x; del k; SET k 3; set n 1 & del n; del k"
+        XCTAssertEqual(run(text, at: ring.followers[0], in: ring).entries, 1)
+        let shared = exchange(&events, with: [])
+        for line in text.split(separator: ";") { _ = run(String(line), at: ring.followers[0], in: ring) }
+        XCTAssertEqual(shared, events)
+        XCTAssertEqual(events.prefix(3), ["new k", "set k", "set k"])
+    }
+
+    func test_asyncDatabase_keepsOnlyItsOwnWritesFromSharing() {
+        for (database, entries) in [(DatabaseRing.two, 1), (DatabaseRing.one, 3 as UInt64)] {
+            let ring = DatabaseRing { $0.serving.alwaysAsync = database }
+            XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, entries)
+        }
     }
 
     func test_read_seesTheWritesBeforeIt_andNoneBehindIt() {

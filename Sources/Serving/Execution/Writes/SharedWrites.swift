@@ -10,7 +10,7 @@ import TorcReplication
 /// Invariants:
 /// - Between `add` and `close`, nothing else reads or writes the shard. So no client can see a state between two of the writes.
 /// - Each write gets the answer that it would get alone, and the entry remembers all their ids.
-/// - No client is told the version that they share.
+/// - No client is told the version that they share, and none that tracks keys takes it for that of its own write.
 package final class SharedWrites: ReplicatorAccess {
     private struct Group {
         let replica: Replica
@@ -47,11 +47,13 @@ package final class SharedWrites: ReplicatorAccess {
         (self.writeSets, self.executor, self.earlyAnswers, self.writePath) = (writeSets, executor, earlyAnswers, writePath)
     }
 
-    /// False where each write needs its own entry: tracking tells writers apart by version, a cold key voids a whole write set, and an
-    /// early answer cannot wait for the other writes.
-    package var isEnabled: Bool {
-        !replicator.isBeyondMemory && !keyEvents.notesEvents && !replicator.reportsChanges
-            && !earlyAnswers.asyncDatabases.areAny
+    /// False while keys may be cold, since one of those would void the whole write set.
+    package var isEnabled: Bool { !replicator.isBeyondMemory }
+
+    /// An early answer cannot wait for the other writes.
+    @inline(__always)
+    package func mayTake(_ request: RequestView) -> Bool {
+        isEnabled && !(earlyAnswers.asyncDatabases.areAny && earlyAnswers.asyncDatabases.cover(request))
     }
 
     var isOpen: Bool { !writes.isEmpty }
@@ -65,10 +67,10 @@ package final class SharedWrites: ReplicatorAccess {
     }
 
     /// Computes a write behind those of the open group, or as the first of a new one.
-    /// - Precondition: `isEnabled`; no group is open, or it has room.
+    /// - Precondition: no group is open, or it has room.
     /// - Returns: false if nothing was done.
     func add(_ request: RequestView, as id: RequestID, from origin: Origin, in replica: Replica) -> Bool {
-        guard !clearance.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
+        guard mayTake(request), !clearance.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
             isOpen || open(replica, at: request.slot, first: id, from: origin)
         else { return false }
         let view: ProcedureView = writeSets.view
@@ -103,6 +105,7 @@ package final class SharedWrites: ReplicatorAccess {
         case .get, .other: return nil
         case .set(let value):
             guard writeSets.mayReplaceUnseen(request.key, with: value, in: request.slot, of: replica) else { return nil }
+            if keyEvents.notesEvents { noteEvents(ofSetting: request, in: view.draft) }
             view.draft.overwrite(request.key, in: request.slot, with: value)
             return BriefAnswer()
         case .command(let command):
@@ -118,6 +121,13 @@ package final class SharedWrites: ReplicatorAccess {
             if !result.isBrief { group?.isOfPrimary = false }
             return result.answer
         }
+    }
+
+    @inline(never)
+    private func noteEvents(ofSetting request: RequestView, in draft: Draft) {
+        let entry: DraftEntry = draft.entry(request.key, in: request.slot)
+        if !entry.isThere { draft.note(.new, of: entry) }
+        draft.note(.set, of: entry)
     }
 
     /// Appends the open group's entry. Its writes are answered as any others are.
