@@ -204,6 +204,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case skipRollCall = "skip-roll-call"
     /// Groups of transactions on hot keys break up as soon as any others do.
     case splitContendedGroups = "split-contended-groups"
+    /// Transactions that wait for a stuck prepared lock keep each other from timing out.
+    case waitBehindStuckLocks = "wait-behind-stuck-locks"
     /// Progress of later requests keeps an older one from timing out.
     case waitBehindLaterRequests = "wait-behind-later-requests"
 

@@ -86,11 +86,13 @@ package final class BusyNotices: ReplicatorAccess {
     private func waitsForWork(_ held: HeldRequest, _ replica: Replica) -> Bool {
         let slot: Slot = held.request.slot
         // A fetch may wait for any slot of its span, or behind one that does.
-        if queue.hasSpan(in: replica), held.request.operation.isStep {
+        if queue.hasSpan(in: replica), held.request.operation.isStep, !reservations.all(in: replica).contains(where: isStuck) {
             return held.request.operation.fetch?.isBrief != true
         }
         if lockTable.longCommand(at: slot) != nil || resolvesEffects(in: slot) || mirrorHold.isAtWork(in: replica) { return true }
         let holders: [Reservation] = holders(against: held, replica)
+        // A transaction that is told to wait counts as long, so those behind a stuck lock would keep each other waiting for ever.
+        guard !holders.contains(where: isStuck) else { return false }
         // If its keys have changed hands while it waited, it stands in a line that moves.
         return holders.contains(where: isAtWork) || !holders.isEmpty && holders.allSatisfy { $0.since > held.since }
     }
@@ -116,6 +118,11 @@ package final class BusyNotices: ReplicatorAccess {
     }
 
     private func isAtWork(_ held: Reservation) -> Bool { held.isLong && reservations.isActive(held) }
+
+    /// True for a prepared lock whose outcome is overdue, such as a vote beside a shard that has no majority.
+    private func isStuck(_ held: Reservation) -> Bool {
+        held.isPrepared && !reservations.isActive(held) && !has(.waitBehindStuckLocks)
+    }
 
     private func isFresh(_ held: Reservation) -> Bool { now.since(held.since) < settings.requestTimeout / 2 }
 

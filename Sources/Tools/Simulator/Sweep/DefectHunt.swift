@@ -34,7 +34,7 @@ package struct DefectHunt: Sendable {
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .skipRollCall,
         .countBelowZero, .splitContendedGroups,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
-        .keepLastInvitation,
+        .keepLastInvitation, .waitBehindStuckLocks,
     ]
 
     package let defect: Defect
