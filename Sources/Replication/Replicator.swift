@@ -99,6 +99,7 @@ package final class Replicator {
     /// The log entries of clients' writes that this node has applied since its start.
     package internal(set) var appliedWriteCount: UInt64 = 0
     package internal(set) var sizeAllowance: SizeAllowance = SizeAllowance()
+    var migration: MigrationActivity = MigrationActivity()
 
     var agenda: ShardAgenda
     var acknowledged = AcknowledgedShards()
@@ -172,7 +173,7 @@ package final class Replicator {
         reconfigurer = Reconfigurer(
             link, fitness, capacity, loading, confirmations, antiEntropy, supplier, budget, epochs, mergeRules, paxos, settings,
             now: now)
-        merger = Merger(link, fitness, budget, mergeRules, reconfigurer)
+        merger = Merger(link, fitness, budget, reconfigurer)
         bootstrap = Bootstrap(link, loading, feedTail, integrity, epochs, adopter)
         reporter = StatusReporter(
             link, fitness, capacity, fullMember, integrity, supplier, surplusCopies, copier, repairer, suspicions, budget,
@@ -249,7 +250,11 @@ package final class Replicator {
         }
     }
 
-    func noteReconfigured(_ replica: Replica) { configurations.noteChange(of: replica.shard) }
+    func noteReconfigured(_ replica: Replica) {
+        configurations.noteChange(of: replica.shard)
+        if let configuration = replica.configuration { noteIfMigrated(configuration) }
+    }
+
     /// False until this node has heard how the ring is divided.
     package var knowsAllShards: Bool { configurations.slots.count == settings.slotCount }
 

@@ -70,6 +70,7 @@ extension RingNode {
         guard expected.isEmpty else { return "\(expected.map(\.text).joined(separator: ", ")) to join the new ring" }
         guard replicator.targets.ringDigest == ring.digest else { return "its table of targets" }
         if replicator.reporter.isOpening { return "the slots that it leads to open" }
+        if replicator.isMigrating { return "the shards of an earlier release to merge" }
         return holdsItsTargets ? nil : "the data of the slots that it should hold"
     }
 

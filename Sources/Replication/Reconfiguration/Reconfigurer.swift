@@ -234,7 +234,7 @@ package final class Reconfigurer: OwnedByReplicator {
         } else if isSettled(next, replica, leadership), mergeRules.areDonorsReady(for: leadership, closedFor: now.since(since)) {
             return paxos.proposeAsLeader(next, for: replica, leadership)
         }
-        guard now.since(since) > settings.closingTimeout else { return }
+        guard now.since(since) > mergeRules.closingTimeout(of: leadership) else { return }
         budget.closingCount -= 1
         leadership.phase = .open
         leadership.reshaping = nil

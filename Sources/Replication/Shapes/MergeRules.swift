@@ -6,14 +6,21 @@ import TorcModel
 /// Invariants: no member votes in a retired shard until it knows that the receiver's epoch has ended without the union. A member
 /// accepts a union only if it is complete in every part. So no timeout decides who owns a slot.
 final class MergeRules: OwnedByReplicator {
+    private static let donorsPerTimeout: Int = 256
+
     let link: ReplicatorLink
 
     init(_ link: ReplicatorLink) { self.link = link }
 
     // MARK: At the leader
 
+    /// How long the shard may stay closed. A receiver waits for a decision of each donor.
+    func closingTimeout(of leadership: Leadership) -> Duration {
+        settings.closingTimeout * (1 + leadership.donorCount / Self.donorsPerTimeout)
+    }
+
     /// Nil unless the shard is closing to receive others.
-    func donors(of leadership: Leadership) -> [Replica]? {
+    private func donors(of leadership: Leadership) -> [Replica]? {
         guard case .union(let parts) = leadership.reshaping else { return nil }
         return parts.dropFirst().map { replica($0.shard) }
     }
@@ -27,7 +34,7 @@ final class MergeRules: OwnedByReplicator {
         let readyCount: Int = configuration.members.count { member in
             member == me || donors.allSatisfy { $0.leadership?.isDeclared(member) == true }
         }
-        return readyCount >= (time < settings.closingTimeout / 4 ? configuration.members.count : configuration.majority)
+        return readyCount >= (time < closingTimeout(of: leadership) / 4 ? configuration.members.count : configuration.majority)
     }
 
     /// The value to propose once `areDonorsReady`; nil if the shard is closing for another reason.

@@ -9,7 +9,8 @@ import TorcModel
 ///     receiver: open ──▶ closing ── all donors have retired ──▶ union
 ///                           └── timeout ──▶ open, and a new epoch if any donor has retired
 final class Merger: OwnedByReplicator {
-    private static let donorsMax: Int = 256
+    /// Larger merges close their shards for longer. Smaller ones send the list of all configurations more often.
+    private static let donorsMax: Int = 1_024
     /// A union searches the request ids of all its parts, and those that they have inherited, until they expire.
     private static let inheritedSourcesMax: Int = 32
     /// Each merge sends all configurations to all nodes. This is the pause after it, for each shard and node.
@@ -26,14 +27,10 @@ final class Merger: OwnedByReplicator {
     let link: ReplicatorLink
     private let fitness: Fitness
     private let budget: ChangeBudget
-    private let mergeRules: MergeRules
     private let reconfigurer: Reconfigurer
 
-    init(
-        _ link: ReplicatorLink, _ fitness: Fitness, _ budget: ChangeBudget, _ mergeRules: MergeRules, _ reconfigurer: Reconfigurer
-    ) {
-        (self.link, self.fitness, self.budget, self.mergeRules) = (link, fitness, budget, mergeRules)
-        self.reconfigurer = reconfigurer
+    init(_ link: ReplicatorLink, _ fitness: Fitness, _ budget: ChangeBudget, _ reconfigurer: Reconfigurer) {
+        (self.link, self.fitness, self.budget, self.reconfigurer) = (link, fitness, budget, reconfigurer)
     }
 
     func onNewPlacement() {
@@ -57,8 +54,12 @@ final class Merger: OwnedByReplicator {
         let pause: Duration = Self.pause * (replicator.configurations.shards.count * (replicator.connectedPeers.count + 1))
         nextAt = now + (groups.count < led.count ? pause : max(pause, Self.idleInterval))
         for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count >= shardsMin {
-            guard case let ready = group.lazy.filter(isReady).prefix(Self.donorsMax + 1), ready.count > 1 else { continue }
-            return begin(Array(ready))
+            // The smallest go first, so that a growing union is not closed for every merge.
+            var ready: [Replica] = []
+            for replica in group.sorted(by: { $0.slotCount < $1.slotCount }) where ready.count <= Self.donorsMax {
+                if isReady(replica) { ready.append(replica) }
+            }
+            if ready.count > 1 { return begin(ready.sorted { $0.shard < $1.shard }) }
         }
     }
 
@@ -97,7 +98,7 @@ final class Merger: OwnedByReplicator {
         guard let awaited = donor.configuration?.receiver, case let receiver = replica(awaited.shard),
             receiver.epoch == awaited.epoch, let leadership = receiver.leadership
         else { return }
-        if mergeRules.donors(of: leadership) == nil { leadership.mustRenew = true }
+        if leadership.donorCount == 0 { leadership.mustRenew = true }
         attend(receiver)
     }
 }

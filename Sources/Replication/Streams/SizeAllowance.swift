@@ -1,6 +1,6 @@
 import TorcBase
 
-/// The extra time that a node grants while large messages or writes, or transactions over many slots, pass through it.
+/// The extra time that a node grants while large messages or writes, or work on many slots, pass through it.
 ///
 /// It applies to all requests of the node, not only to the large one: small requests wait behind it on the same links, and a small
 /// request may have a large answer. It is proportional to the largest recent transfer, so a lost majority is still reported soon.
@@ -32,7 +32,7 @@ package struct SizeAllowance {
         if slots >= Self.slotsMin { grant(.microseconds(slots * Self.microsecondsPerSlot), now: now, timeout: timeout) }
     }
 
-    private mutating func grant(_ span: Duration, now: Instant, timeout: Duration) {
+    mutating func grant(_ span: Duration, now: Instant, timeout: Duration) {
         let end: Instant = now + span + timeout
         grants.removeAll { $0.span <= span }
         if grants.last.map({ $0.end < end }) ?? true { grants.append((span, end)) }

@@ -24,6 +24,8 @@ final class CrossSlotDriver {
     private var id: TransactionID
     private let startedAt: Instant
     private var isDelayed: Bool = false
+    /// True between attempts, while the shards of an upgraded ring merge.
+    private var awaitsMerges: Bool = false
     /// The local requests that wait for this driver, and the slots under which they find it. Nil once they are released.
     private var queue: (followers: [CrossSlotRequest], slots: [Slot])? = ([], [])
 
@@ -126,6 +128,11 @@ final class CrossSlotDriver {
     // MARK: Fetching
 
     private func fetch(_ misses: Misses) {
+        // Each merge would interrupt it, after it had held up the writes of thousands of shards.
+        if misses.surveys.contains(where: { $0.indices.count > Self.queuedSlotsMax }), replicator.isMigrating {
+            awaitsMerges = true
+            return endAttempt()
+        }
         let steps: StepSender = StepSender(coordinator)
         work.noteRound()
         for survey in misses.surveys.reversed() {
@@ -188,6 +195,10 @@ final class CrossSlotDriver {
         if replicator.now.since(startedAt) >= Self.queueTimeout { releaseFollowers(haveWaitedInVain: true) }
         if run != nil, !work.isOwnWorkLong, replicator.now.since(startedAt) >= HotSlots.delay, !exchange(&isDelayed, with: true) {
             for request in requests { coordinator.crossSlot.hotSlots.noteDelay(in: request.slot) }
+        }
+        if awaitsMerges, !replicator.isMigrating {
+            awaitsMerges = false
+            beginAttempt()
         }
         replicator.onTransaction(over: locks.slots.count)
         guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }

@@ -1,0 +1,62 @@
+import TorcBase
+import TorcModel
+import XCTest
+
+@testable import TorcCluster
+@testable import TorcCoordination
+@testable import TorcReplication
+
+/// Clients of a ring that is still merging the shards of an earlier release.
+final class MergeAfterUpgradeTests: XCTestCase {
+    private let keys = TestNodes.keys
+    private var ring: OldFolders!
+    private var nodes: TestNodes { ring.nodes }
+    private var areAllReady: Bool { nodes.hosts.allSatisfy { !$0.isRunning || $0.node?.phase == .ready } }
+    private var areMerged: Bool { ring.shardCounts.allSatisfy { $0 < 100 } }
+
+    override func setUpWithError() throws {
+        ring = OldFolders(slots: TestNodes.slots + [RingHistory.slot] + Slot.all.prefix(400))
+        for key in keys { ring.put(key, key, in: Slot(key: key)) }
+        try ring.start { ($0.layout, $0.evictAfter) = (.always, .seconds(600)) }
+    }
+
+    func test_nodes_areReady_onceTheShardsHaveMerged() {
+        XCTAssertTrue(nodes.run(until: { self.nodes.hosts.contains { $0.node?.phase == .ready } }))
+        XCTAssertTrue(areMerged)
+    }
+
+    func test_nodes_areReady_withoutAMerge_whileAMemberIsDown() {
+        nodes.kill(nodes.hosts[2])
+        XCTAssertTrue(nodes.run(until: { self.areAllReady }))
+        XCTAssertFalse(areMerged)
+        XCTAssertEqual(keys.map { ring.value($0, in: Slot(key: $0)) }, keys)
+    }
+
+    func test_requests_outwaitASlowMerge() {
+        let host = nodes.hosts[0]
+        func retired() -> [UInt8]? { keys.first { host.node?.replicator.replica(Slot(key: $0)).isRetired == true } }
+        XCTAssertTrue(nodes.run(until: { retired() != nil }))
+        guard let key = retired() else { return }
+        let start = nodes.now
+        nodes.isDelayed = { [nodes] _ in nodes.now.since(start) < .milliseconds(1_900) }
+        let tokens = [nodes.submit(host, .get, key), nodes.submit(host, .write(Write(.set([1]), for: .forever)), key)]
+        XCTAssertTrue(nodes.run(until: { host.answers[tokens[0]] != nil }))
+        XCTAssertGreaterThan(nodes.now.since(start), host.settings.replication.requestTimeout)
+        XCTAssertTrue(nodes.run(until: { host.answers[tokens[1]] != nil }))
+        guard case .found = host.answers[tokens[0]], case .written = host.answers[tokens[1]] else {
+            return XCTFail("\(tokens.map { host.answers[$0] })")
+        }
+    }
+
+    func test_dbsize_waitsForTheMerges_insteadOfBeingInterruptedByThem() {
+        let host = nodes.hosts[0]
+        XCTAssertTrue(nodes.run(until: { host.node?.replicator.isMigrating == true }))
+        var dbsize = Procedure([RESPCommand([Array("dbsize".utf8)])], in: .zero, .two, isWrite: false)
+        dbsize.spansSlots = true
+        let token = nodes.submit(host, .procedure(dbsize), keys[0])
+        XCTAssertTrue(nodes.run(until: { host.answers[token] != nil }))
+        XCTAssertEqual(DatabaseRing.text(of: host.answers[token]), ":\(keys.count)")
+        XCTAssertTrue(areMerged)
+        XCTAssertEqual(host.node?.coordinator.crossSlot.counts.retries, 0)
+    }
+}
