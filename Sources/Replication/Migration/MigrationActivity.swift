@@ -7,12 +7,22 @@ import TorcModel
 struct MigrationActivity {
     /// Added to the timeouts of requests. A merge closes a thousand shards, and waits for the decision of each.
     static let allowance: Duration = .seconds(8)
-    /// Longer than the pauses between merges.
-    private static let quietTime: Duration = .seconds(5)
+    /// Longer than the pauses between merges, and than a merge that times out.
+    private static let quietTime: Duration = .seconds(6)
+    /// Copying the shards to a new member can take much longer than anything should wait.
+    private static let durationMax: Duration = .seconds(120)
 
-    var decidedAt: Instant?
+    private var beganAt: Instant = .zero
+    private(set) var decidedAt: Instant?
 
-    func isOngoing(at now: Instant) -> Bool { decidedAt.map { now.since($0) < Self.quietTime } ?? false }
+    mutating func noteDecision(at now: Instant) {
+        if isQuiet(at: now) { beganAt = now }
+        decidedAt = now
+    }
+
+    func isOngoing(at now: Instant) -> Bool { !isQuiet(at: now) && now.since(beganAt) < Self.durationMax }
+
+    private func isQuiet(at now: Instant) -> Bool { decidedAt.map { now.since($0) >= Self.quietTime } ?? true }
 }
 
 extension Replicator {
@@ -24,7 +34,7 @@ extension Replicator {
         guard configuration.shapeEpoch == 0, configuration.slots.count == 1, migration.decidedAt != now, hasCrowdedGroups else {
             return
         }
-        migration.decidedAt = now
+        migration.noteDecision(at: now)
         sizeAllowance.grant(MigrationActivity.allowance, now: now, timeout: settings.requestTimeout)
     }
 }

@@ -14,9 +14,12 @@ final class MergeRules: OwnedByReplicator {
 
     // MARK: At the leader
 
-    /// How long the shard may stay closed. A receiver waits for a decision of each donor.
+    /// How long the shard may stay closed. A receiver waits for a decision of each donor, unless one has given up.
     func closingTimeout(of leadership: Leadership) -> Duration {
-        settings.closingTimeout * (1 + leadership.donorCount / Self.donorsPerTimeout)
+        guard let donors = donors(of: leadership), !donors.contains(where: { $0.leadership?.phase == .open }) else {
+            return settings.closingTimeout
+        }
+        return settings.closingTimeout * (1 + donors.count / Self.donorsPerTimeout)
     }
 
     /// Nil unless the shard is closing to receive others.

@@ -98,7 +98,7 @@ final class Merger: OwnedByReplicator {
         guard let awaited = donor.configuration?.receiver, case let receiver = replica(awaited.shard),
             receiver.epoch == awaited.epoch, let leadership = receiver.leadership
         else { return }
-        if leadership.donorCount == 0 { leadership.mustRenew = true }
+        if !leadership.isReceiving { leadership.mustRenew = true }
         attend(receiver)
     }
 }

@@ -57,8 +57,8 @@ package final class Leadership {
     package var isOpening: Bool { if case .opening = phase { true } else { false } }
     package var isClosing: Bool { if case .closing = phase { true } else { false } }
 
-    /// How many shards this one is closing to receive.
-    var donorCount: Int { if case .union(let parts) = reshaping { parts.count - 1 } else { 0 } }
+    /// True while the shard is closing to receive others.
+    var isReceiving: Bool { if case .union = reshaping { true } else { false } }
 
     /// True if no change of the configuration has been planned or heard of.
     var isIdle: Bool {

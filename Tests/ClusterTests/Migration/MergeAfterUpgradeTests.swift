@@ -32,6 +32,19 @@ final class MergeAfterUpgradeTests: XCTestCase {
         XCTAssertEqual(keys.map { ring.value($0, in: Slot(key: $0)) }, keys)
     }
 
+    func test_activity_thatNeverPauses_stopsDelayingAnything() {
+        var activity = MigrationActivity()
+        let times = (0...200).map { nodes.now + .seconds($0) }
+        let ongoing = times.map { time in
+            activity.noteDecision(at: time)
+            return activity.isOngoing(at: time)
+        }
+        XCTAssertEqual(ongoing.firstIndex(of: false), 120)
+        XCTAssertEqual(ongoing.lastIndex(of: true), 119)
+        activity.noteDecision(at: times[200] + .seconds(60))
+        XCTAssertTrue(activity.isOngoing(at: times[200] + .seconds(61)))
+    }
+
     func test_requests_outwaitASlowMerge() {
         let host = nodes.hosts[0]
         func retired() -> [UInt8]? { keys.first { host.node?.replicator.replica(Slot(key: $0)).isRetired == true } }

@@ -22,7 +22,7 @@ final class CrossSlotDriver {
     private var requests: [CrossSlotRequest]
     private unowned let coordinator: Coordinator
     private var id: TransactionID
-    private let startedAt: Instant
+    private var startedAt: Instant
     private var isDelayed: Bool = false
     /// True between attempts, while the shards of an upgraded ring merge.
     private var awaitsMerges: Bool = false
@@ -130,6 +130,7 @@ final class CrossSlotDriver {
     private func fetch(_ misses: Misses) {
         // Each merge would interrupt it, after it had held up the writes of thousands of shards.
         if misses.surveys.contains(where: { $0.indices.count > Self.queuedSlotsMax }), replicator.isMigrating {
+            guard requests.count == 1 else { return separate() }
             awaitsMerges = true
             return endAttempt()
         }
@@ -197,7 +198,7 @@ final class CrossSlotDriver {
             for request in requests { coordinator.crossSlot.hotSlots.noteDelay(in: request.slot) }
         }
         if awaitsMerges, !replicator.isMigrating {
-            awaitsMerges = false
+            (awaitsMerges, startedAt) = (false, replicator.now)
             beginAttempt()
         }
         replicator.onTransaction(over: locks.slots.count)
