@@ -128,10 +128,12 @@ let package = Package(
         layer("TorcStore", on: ["TorcModel", "TorcBase", "CTorcXXHash", "CTorcProcessor"]),
         layer("TorcMembership", on: ["TorcWire", "TorcModel", "TorcBase"]),
         layer("TorcControl", on: ["TorcMembership", "TorcInterface", "TorcWire", "TorcModel", "TorcBase"]),
+        layer("TorcConsensus", on: ["TorcWire", "TorcModel", "TorcBase"]),
         layer(
             "TorcReplication",
             on: [
-                "TorcMembership", "TorcInterface", "TorcStore", "TorcWire", "TorcModel", "TorcBase", "CTorcXXHash",
+                "TorcConsensus", "TorcMembership", "TorcInterface", "TorcStore", "TorcWire", "TorcModel", "TorcBase",
+                "CTorcXXHash",
                 "CTorcProcessor",
             ]),
         layer("TorcKeyspace", on: ["TorcReplication", "TorcEngine", "TorcStore", "TorcWire", "TorcModel", "TorcBase"]),
@@ -244,6 +246,7 @@ let package = Package(
             "ProceduresTests",
             of: ["TorcTestSupport", "TorcProcedures", "TorcCommands", "TorcRedis", "TorcProtocol", "TorcEngine", "TorcModel"]),
         tests("MembershipTests", of: ["TorcTestSupport", "TorcMembership", "TorcModel", "TorcBase"]),
+        tests("ConsensusTests", of: ["TorcTestShards", "TorcTestSupport", "TorcConsensus", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ControlTests", of: ["TorcControl", "TorcModel", "TorcBase"]),
         tests("CoordinationTests", of: ["TorcCoordination", "TorcReplication", "TorcWire", "TorcModel", "TorcBase"]),
         tests("ServingTests", of: ["TorcTestShards", "TorcServing", "TorcModel", "TorcBase"]),

@@ -32,7 +32,7 @@ LANES = {
     Lane.BUSY: named('Integration.', 'FullDiskTests OwnerTests RingChangeTests TortureTests') | {'SimulatorTests.FreshSeedTests'}
     | named('clients.test_', 'applications archive export helm histories kubernetes queues routing sentinel_clients serial_order shards standby'),
 }
-VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Control|Coordination|Membership|Replication|History|Protocol)Tests\.')
+VIRTUAL_TIME = re.compile(r'(Simulator|Cluster|Consensus|Control|Coordination|Membership|Replication|History|Protocol)Tests\.')
 # These start first, so that no worker is left alone with one of them at the end.
 LONG = re.compile(r'Swift Testing|Defect|Sweep|TargetsProperty|ClusterTests\.|test_degraded|instructions')
 # The debug build runs all unit tests but these, which are too slow there.

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcModel
 import TorcStore
 import TorcWire

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcMembership
 import TorcModel
 import TorcStore
@@ -130,4 +131,8 @@ package final class ForcedReconfiguration: OwnedByReplicator {
         guard left.first == me || carriesOn, now >= replica.proposer.nextAt, left.allSatisfy(isReachable) else { return }
         paxos.propose(left, for: replica, lost: lost)
     }
+}
+
+extension Replicator {
+    var recoveryRules: RecoveryRules { RecoveryRules(me: me, isLost: isLost) }
 }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcMembership
 import TorcModel
 import TorcStore

@@ -1,3 +1,4 @@
+import TorcConsensus
 import TorcModel
 
 /// What a new shard's replica gets from the replicas that had its slots.

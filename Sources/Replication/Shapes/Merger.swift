@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcModel
 
 /// Merges shards that have the same targets (docs/design/shards.md#merging). It is a two-phase commit in which the receiver's next

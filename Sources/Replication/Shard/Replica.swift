@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcInterface
 import TorcModel
 import TorcStore
@@ -215,7 +216,7 @@ package final class Replica {
     func forgetSuccession() { (acceptor, proposer) = (Acceptor(), Proposer()) }
 
     /// Whether this node has voted on the next epoch, and so takes no further part in the current one (`Acceptor`).
-    package var isSealed: Bool { acceptor.isSealed }
+    package var isSealed: Bool { acceptor.promised != nil }
 
     /// Whether the log may be needed although all members have what is in it.
     package func keepsLog(at now: Instant) -> Bool { now < pinnedUntil || now < keptUntil }

@@ -1,3 +1,4 @@
+import TorcConsensus
 import TorcModel
 import TorcTestShards
 import TorcWire

@@ -1,3 +1,4 @@
+import TorcConsensus
 import TorcControl
 import TorcCoordination
 import TorcModel

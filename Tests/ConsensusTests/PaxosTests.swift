@@ -5,7 +5,7 @@ import TorcTestSupport
 import TorcWire
 import XCTest
 
-@testable import TorcReplication
+@testable import TorcConsensus
 
 /// `Proposer` and `Acceptor` by themselves: whatever is lost, late or doubled, one successor is decided.
 final class PaxosTests: XCTestCase {
@@ -28,7 +28,6 @@ final class PaxosTests: XCTestCase {
     private struct Council {
         let slot: Slot
         let configuration: Configuration
-        let settings = ReplicatorSettings()
         var random: Random
         var voters: [Voter]
         var words: [(to: Int, word: Word)] = []
@@ -55,7 +54,9 @@ final class PaxosTests: XCTestCase {
         }
 
         private mutating func propose(_ index: Int) {
-            if voters[index].proposer.proposal != nil { voters[index].proposer.fail(now: .zero, settings, using: &random) }
+            if voters[index].proposer.proposal != nil {
+                voters[index].proposer.fail(now: .zero, patience: .milliseconds(300), using: &random)
+            }
             let ballot = voters[index].proposer.begin(
                 configuration.members.shuffled(using: &random), after: configuration, lost: [],
                 quorum: Quorum(of: configuration, lost: []), by: voters[index].member,

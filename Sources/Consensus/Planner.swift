@@ -10,32 +10,38 @@ import TorcModel
 ///   forever.
 ///
 /// The caller supplies each member's state, so the planner needs no connections or logs.
-struct Planner {
+package struct Planner {
     /// A node's state in a shard, as the leader sees it.
-    struct Standing: OptionSet {
-        let rawValue: UInt8
+    package struct Standing: OptionSet, Sendable {
+        package let rawValue: UInt8
         /// It was heard from recently.
-        static let isAlive = Standing(rawValue: 1)
+        package static let isAlive: Standing = Standing(rawValue: 1)
         /// It can receive a copy, and then become a member.
-        static let mayCome = Standing(rawValue: 2)
+        package static let mayCome: Standing = Standing(rawValue: 2)
         /// Its copy is nearly up to date.
-        static let isReady = Standing(rawValue: 4)
+        package static let isReady: Standing = Standing(rawValue: 4)
         /// It is ready, and is not stopping.
-        static let mayLead = Standing(rawValue: 8)
+        package static let mayLead: Standing = Standing(rawValue: 8)
         /// It has the leader's whole log.
-        static let hasEverything = Standing(rawValue: 16)
+        package static let hasEverything: Standing = Standing(rawValue: 16)
+
+        package init(rawValue: UInt8) { self.rawValue = rawValue }
     }
 
     /// The shard's leader.
-    let me: Member
+    package let me: Member
     /// Whether the leader is stopping, or cannot serve the shard.
-    let isStopping: Bool
+    package let isStopping: Bool
     /// The shard's targets, the preferred leader first.
-    let wanted: [Member]
+    package let wanted: [Member]
+
+    package init(me: Member, isStopping: Bool, wanted: [Member]) {
+        (self.me, self.isStopping, self.wanted) = (me, isStopping, wanted)
+    }
 
     /// The next members, the leader first; nil if no change is needed or possible.
     /// - Parameter standing: returns the state of any other node.
-    func successors(of present: [Member], _ standing: (Member) -> Standing) -> [Member]? {
+    package func successors(of present: [Member], _ standing: (Member) -> Standing) -> [Member]? {
         guard !wanted.isEmpty, present != wanted || isStopping else { return nil }
         var next = changed(present, standing)
         next = wanted.filter(next.contains) + next.filter { !wanted.contains($0) }
@@ -70,7 +76,7 @@ struct Planner {
 
     /// Whether `next` can be proposed now, given that the whole log is committed. New members, the next leader and a majority
     /// must have all of it. Any other member may lag only if it is down, or if the members do not change.
-    func mayFollow(_ next: [Member], _ present: [Member], _ standing: (Member) -> Standing) -> Bool {
+    package func mayFollow(_ next: [Member], _ present: [Member], _ standing: (Member) -> Standing) -> Bool {
         var complete = 0
         for member in next {
             if member == me || standing(member).contains(.hasEverything) {

@@ -15,23 +15,25 @@ import TorcModel
 /// - An acceptor checks for itself that the members given up are lost, so no node of the ring is outvoted.
 /// - The epoch jumps by at least `epochStep`, and depends on the remaining members. It therefore supersedes whatever the lost
 ///   members decide among themselves. A node that learns of it adopts it, and discards its entries beyond the base.
-struct RecoveryRules {
+package struct RecoveryRules {
     /// Lost members that keep running would need this many reconfigurations to catch up.
     private static let epochStep: Epoch = 1 << 15
 
-    let me: Member
+    package let me: Member
     /// Whether the ring considers the member lost.
-    let isLost: (Member) -> Bool
+    package let isLost: (Member) -> Bool
 
-    func lostMembers(of configuration: Configuration) -> [Member] { configuration.members.filter(isLost) }
+    package init(me: Member, isLost: @escaping (Member) -> Bool) { (self.me, self.isLost) = (me, isLost) }
 
-    func isNeeded(by configuration: Configuration) -> Bool { isNeeded(by: configuration.members) }
+    package func lostMembers(of configuration: Configuration) -> [Member] { configuration.members.filter(isLost) }
+
+    package func isNeeded(by configuration: Configuration) -> Bool { isNeeded(by: configuration.members) }
 
     /// Whether fewer than a majority of `members` remain.
-    func isNeeded(by members: [Member]) -> Bool { members.count { !isLost($0) } <= members.count / 2 }
+    package func isNeeded(by members: [Member]) -> Bool { members.count { !isLost($0) } <= members.count / 2 }
 
     /// Whether this member may accept `value`, forced or not, as the successor of `configuration`.
-    func mayFollow(_ value: Configuration, _ configuration: Configuration) -> Bool {
+    package func mayFollow(_ value: Configuration, _ configuration: Configuration) -> Bool {
         guard value.hasShape(of: configuration) || !value.parts.isEmpty else { return false }
         guard let repair = value.repair else { return value.predecessor == configuration.epoch }
         return repair.after == configuration.epoch && value.epoch > configuration.epoch
@@ -47,7 +49,7 @@ struct RecoveryRules {
     ///   - source: the member whose incomplete copy the shard starts from; nil if a complete copy exists.
     ///   - floor: an epoch that the lost members may have reached by merging the shard.
     /// - Returns: nil if the epochs are used up.
-    func successor(
+    package func successor(
         of configuration: Configuration, by proposal: Proposal, bound: Configuration?, furthest: Version, source: Member?,
         above floor: Epoch = 0
     ) -> Configuration? {
@@ -58,7 +60,7 @@ struct RecoveryRules {
     }
 
     /// The value that this node decides alone when no member remains.
-    func successor(of configuration: Configuration, base: Version, above floor: Epoch = 0) -> Configuration? {
+    package func successor(of configuration: Configuration, base: Version, above floor: Epoch = 0) -> Configuration? {
         successor(of: configuration, [me], base: base, lost: configuration.members, source: me, above: floor)
     }
 
@@ -79,8 +81,4 @@ struct RecoveryRules {
         let mark = Epoch(truncatingIfNeeded: XXH3.hash(writer.bytes)) % epochStep
         return (epoch / epochStep + 2) * epochStep + mark
     }
-}
-
-extension Replicator {
-    var recoveryRules: RecoveryRules { RecoveryRules(me: me, isLost: isLost) }
 }

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcMembership
 import TorcModel
 import TorcStore
@@ -138,7 +139,7 @@ package final class Paxos: OwnedByReplicator {
 
     func giveUpProposal(of replica: Replica) {
         budget.endProposal(of: replica)
-        replica.proposer.fail(now: now, settings, using: &replicator.random)
+        replica.proposer.fail(now: now, patience: settings.sealedPatience, using: &replicator.random)
         watch(replica)
     }
 
@@ -178,7 +179,7 @@ package final class Paxos: OwnedByReplicator {
         replicator.check(replica.acceptor.objection(to: ballot) == nil, "promises never go down")
         replica.acceptor.promise(ballot)
         replicator.saveRecord(of: replica)
-        replica.proposer.backOff(to: ballot, now: now, settings, using: &replicator.random)
+        replica.proposer.backOff(to: ballot, now: now, patience: settings.sealedPatience, using: &replicator.random)
         guard !wasSealed else { return }
         replica.acceptor.leasedUntil = confirmations.endOfLeases(on: replica)
         watch(replica)

@@ -15,9 +15,9 @@ package struct EpochBudget {
     private let firstTicket: UInt64
 
     /// - Parameter ticketCount: how many tickets the node has issued when it begins to lead the epoch.
-    init(ticketCount: UInt64) { firstTicket = ticketCount }
+    package init(ticketCount: UInt64) { firstTicket = ticketCount }
 
-    func isSpent(in epoch: Epoch, position: Version, ticketCount: UInt64) -> Bool {
+    package func isSpent(in epoch: Epoch, position: Version, ticketCount: UInt64) -> Bool {
         position.epoch == epoch && position.sequence >= Self.writesMax || ticketCount - firstTicket >= Self.ticketsMax
     }
 

@@ -1,19 +1,17 @@
 import TorcModel
 
 /// The members that must agree on the next configuration.
-struct Quorum {
+package struct Quorum {
     /// The minimum number of members.
-    let count: Int
+    package let count: Int
     /// The members that must be among them.
-    var needed: [Member] = []
+    let needed: [Member]
 
-    func isReached(by members: [Member]) -> Bool { members.count >= count && needed.allSatisfy(members.contains) }
-}
+    package init(count: Int, needed: [Member] = []) { (self.count, self.needed) = (count, needed) }
 
-extension Quorum {
     /// - Parameter lost: the members that the operator has given up. If there are any, all others must agree; otherwise a
     ///   majority.
-    init(of configuration: Configuration, lost: [Member]) {
+    package init(of configuration: Configuration, lost: [Member]) {
         if lost.isEmpty {
             self.init(count: configuration.majority)
         } else {
@@ -21,4 +19,6 @@ extension Quorum {
             self.init(count: left.count, needed: left)
         }
     }
+
+    func isReached(by members: [Member]) -> Bool { members.count >= count && needed.allSatisfy(members.contains) }
 }

@@ -2,7 +2,7 @@ import TorcBase
 import TorcModel
 import XCTest
 
-@testable import TorcReplication
+@testable import TorcConsensus
 
 final class BaseHistoryTests: XCTestCase {
     private func base(_ epoch: Epoch) -> Version { Version(epoch: epoch - 1, sequence: UInt64(epoch)) }

@@ -3,7 +3,7 @@ import TorcModel
 import TorcTestSupport
 import XCTest
 
-@testable import TorcReplication
+@testable import TorcConsensus
 
 final class PlannerTests: XCTestCase {
     private let nodes = (0..<7).map { Member.sample("n\($0)", disk: UInt64($0 + 1)) }

@@ -10,15 +10,17 @@ import TorcWire
 /// - each failure is followed by a longer, random backoff, so two proposers do not duel forever.
 ///
 /// `Paxos` connects it to the log and the network.
-struct Proposer {
+package struct Proposer {
     /// The current attempt.
-    private(set) var proposal: Proposal?
+    package private(set) var proposal: Proposal?
     /// The number of failed attempts in this epoch, raised to the round of any higher ballot that rejected one.
-    private(set) var failures = 0
+    private(set) var failures: Int = 0
     /// The earliest time for the next attempt.
-    private(set) var nextAt = Instant.zero
+    package private(set) var nextAt: Instant = .zero
 
-    var isUnused: Bool { proposal == nil && failures == 0 && nextAt == .zero }
+    package init() {}
+
+    package var isUnused: Bool { proposal == nil && failures == 0 && nextAt == .zero }
 
     // MARK: Beginning
 
@@ -27,7 +29,7 @@ struct Proposer {
     ///   - members: the members to propose, unless a value was accepted earlier.
     ///   - lost: the members that the operator has given up.
     ///   - promised: the highest ballot that this member has promised.
-    mutating func begin(
+    package mutating func begin(
         _ members: [Member], after configuration: Configuration, lost: [Member], quorum: Quorum, by me: Member,
         above promised: Ballot?, now: Instant
     ) -> Ballot {
@@ -40,7 +42,7 @@ struct Proposer {
 
     /// Starts with the accept phase. The epoch's leader owns the lowest ballot, so no value can have been accepted under a lower
     /// one.
-    mutating func begin(_ value: Configuration, quorum: Quorum, byLeader me: Member, now: Instant) -> Ballot {
+    package mutating func begin(_ value: Configuration, quorum: Quorum, byLeader me: Member, now: Instant) -> Ballot {
         let ballot = Ballot(round: 0, proposer: me)
         proposal = Proposal(
             ballot: ballot, members: value.members, quorum: quorum, since: now, phase: .accepting(value: value, by: []))
@@ -50,7 +52,7 @@ struct Proposer {
     // MARK: Answers
 
     /// - Returns: all promises, once they are enough to choose a value.
-    mutating func onPromise(_ promise: Promise, from member: Member) -> Promises? {
+    package mutating func onPromise(_ promise: Promise, from member: Member) -> Promises? {
         guard let proposal, proposal.ballot == promise.ballot, case .preparing(var promises) = proposal.phase else { return nil }
         promises.add(promise, of: member)
         self.proposal?.phase = .preparing(promises)
@@ -59,10 +61,10 @@ struct Proposer {
     }
 
     /// Starts the accept phase.
-    mutating func propose(_ value: Configuration) { proposal?.phase = .accepting(value: value, by: []) }
+    package mutating func propose(_ value: Configuration) { proposal?.phase = .accepting(value: value, by: []) }
 
     /// - Returns: the current attempt; nil if the message is a duplicate or belongs to another attempt.
-    mutating func onAccepted(_ accepted: Accepted, from member: Member) -> Proposal? {
+    package mutating func onAccepted(_ accepted: Accepted, from member: Member) -> Proposal? {
         guard let proposal, proposal.ballot == accepted.ballot, case .accepting(let value, let acceptors) = proposal.phase,
             !acceptors.contains(member)
         else { return nil }
@@ -71,7 +73,7 @@ struct Proposer {
     }
 
     /// - Returns: true if it rejects the current attempt.
-    mutating func onRejection(_ rejection: Rejection) -> Bool {
+    package mutating func onRejection(_ rejection: Rejection) -> Bool {
         guard proposal?.ballot == rejection.ballot else { return false }
         failures = max(failures, Int(min(rejection.promised.round, Ballot.roundMax)))
         return true
@@ -79,27 +81,27 @@ struct Proposer {
 
     // MARK: Ending and waiting
 
-    mutating func end() { proposal = nil }
+    package mutating func end() { proposal = nil }
 
     /// Ends the current attempt and backs off.
-    mutating func fail(now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
+    package mutating func fail(now: Instant, patience: Duration, using random: inout Random) {
         end()
         failures += 1
-        nextAt = now + Self.pause(round: failures, settings, using: &random)
+        nextAt = now + Self.pause(round: failures, patience, using: &random)
     }
 
     /// Gives the proposer of `ballot` time to finish.
-    mutating func backOff(to ballot: Ballot, now: Instant, _ settings: ReplicatorSettings, using random: inout Random) {
-        nextAt = max(nextAt, now + Self.pause(round: Int(clamping: ballot.round), settings, using: &random))
+    package mutating func backOff(to ballot: Ballot, now: Instant, patience: Duration, using random: inout Random) {
+        nextAt = max(nextAt, now + Self.pause(round: Int(clamping: ballot.round), patience, using: &random))
     }
 
     /// Whether the current attempt has timed out. The timeout grows with the round, since proposals are slower under load.
-    func isOverdue(now: Instant, _ settings: ReplicatorSettings) -> Bool {
-        proposal.map { now.since($0.since) > settings.proposalTimeout * Self.backoff($0.ballot.round) } ?? false
+    package func isOverdue(now: Instant, timeout: Duration) -> Bool {
+        proposal.map { now.since($0.since) > timeout * Self.backoff($0.ballot.round) } ?? false
     }
 
-    private static func pause(round: Int, _ settings: ReplicatorSettings, using random: inout Random) -> Duration {
-        let patience = Int64(settings.sealedPatience.wholeMicroseconds) * Int64(backoff(round))
+    private static func pause(round: Int, _ base: Duration, using random: inout Random) -> Duration {
+        let patience: Int64 = Int64(base.wholeMicroseconds) * Int64(backoff(round))
         return .microseconds(patience + Int64.random(in: 0...patience, using: &random))
     }
 

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcMembership
 import TorcModel
 import TorcStore
@@ -113,7 +114,7 @@ package final class Failover: OwnedByReplicator {
         guard replica.isMember(me), let configuration = replica.configuration else { return }
         if replica.proposer.proposal != nil {
             watch(replica)
-            if replica.proposer.isOverdue(now: now, settings) { paxos.giveUpProposal(of: replica) }
+            if replica.proposer.isOverdue(now: now, timeout: settings.proposalTimeout) { paxos.giveUpProposal(of: replica) }
             return
         }
         let heardSealed = replica.leadership?.heardSealed.map { now.since($0) > settings.sealedPatience }
@@ -139,7 +140,9 @@ package final class Failover: OwnedByReplicator {
     private func failOverIfAgreed(_ replica: Replica, from leader: Member) {
         guard let configuration = replica.configuration, let suspicion = suspicions.byLeader[leader],
             now >= replica.proposer.nextAt,
-            suspicion.allowsFailover(of: configuration, by: me, now: now, settings, isAlive: isAlive)
+            suspicion.allowsFailover(
+                of: configuration, by: me, now: now, rankDelay: settings.failoverRankDelay, agreementTime: settings.failoverAfter,
+                isAlive: isAlive)
         else { return }
         paxos.propose(successors(of: configuration), for: replica)
     }

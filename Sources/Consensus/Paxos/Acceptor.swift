@@ -16,48 +16,47 @@ package struct Acceptor {
     /// The latest value accepted.
     package private(set) var accepted: Acceptance?
     /// Whether `accepted` is on disk.
-    private(set) var isAcceptedDurably = false
+    package private(set) var isAcceptedDurably: Bool = false
     /// A request that waits for the local log to reach its base.
-    private(set) var parked: Accept?
+    package private(set) var parked: Accept?
     /// The end of the read leases that the leader had been granted when the shard was sealed. Nothing is accepted before.
-    var leasedUntil: Instant = .zero
+    package var leasedUntil: Instant = .zero
 
-    init() {}
+    package init() {}
 
     /// Restores the state from disk.
-    init(promised: Ballot?, accepted: Acceptance?) {
+    package init(promised: Ballot?, accepted: Acceptance?) {
         self.promised = promised
         self.accepted = accepted
         isAcceptedDurably = accepted != nil
     }
 
-    var isSealed: Bool { promised != nil }
-    var isUnused: Bool { promised == nil && accepted == nil && parked == nil }
+    package var isUnused: Bool { promised == nil && accepted == nil && parked == nil }
 
     /// The higher ballot that was promised, if there is one.
-    func objection(to ballot: Ballot) -> Ballot? { promised.flatMap { $0 > ballot ? $0 : nil } }
+    package func objection(to ballot: Ballot) -> Ballot? { promised.flatMap { $0 > ballot ? $0 : nil } }
 
-    mutating func promise(_ ballot: Ballot) {
+    package mutating func promise(_ ballot: Ballot) {
         promised = ballot
         if let parked, parked.ballot < ballot { self.parked = nil }
     }
 
-    mutating func park(_ accept: Accept) { parked = accept }
+    package mutating func park(_ accept: Accept) { parked = accept }
 
     @discardableResult
-    mutating func takeParked() -> Accept? {
+    package mutating func takeParked() -> Accept? {
         defer { parked = nil }
         return parked
     }
 
-    mutating func accept(_ acceptance: Acceptance) {
+    package mutating func accept(_ acceptance: Acceptance) {
         accepted = acceptance
         isAcceptedDurably = false
         parked = nil
     }
 
     /// - Returns: true if `acceptance` is still the latest.
-    mutating func noteDurable(_ acceptance: Acceptance) -> Bool {
+    package mutating func noteDurable(_ acceptance: Acceptance) -> Bool {
         guard accepted == acceptance else { return false }
         isAcceptedDurably = true
         return true

@@ -1,4 +1,5 @@
 import TorcBase
+import TorcConsensus
 import TorcModel
 
 /// The leaders that seem unreachable, and the shards in which requests wait for one. A suspicion binds no member: it only decides when
