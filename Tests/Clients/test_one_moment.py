@@ -158,14 +158,14 @@ class OneMoment(unittest.TestCase):
             self.assertEqual(watcher.set('granted', 1).execute(), [True])
 
     def test_watch_notices_a_key_that_came_and_went_before_many_deletions(self):
-        other, pages = self.client(1), [f'page:{number}' for number in range(100_000)]
-        other.mset(dict.fromkeys(pages, 1))
+        other, batches = self.client(1), [[f'page:{batch}:{number}' for number in range(1_000)] for batch in range(100)]
+        for pages in batches: other.mset(dict.fromkeys(pages, 1))
         watchers = [self.enterContext(self.client().pipeline()) for _ in range(20)]
         for number, watcher in enumerate(watchers):
             watcher.watch(f'ticket:{number}')
             other.set(f'ticket:{number}', 1)
             other.delete(f'ticket:{number}')
-        other.delete(*pages)
+        self.assertEqual(sum(other.delete(*pages) for pages in batches), 100_000)
         for watcher in watchers:
             watcher.multi()
             self.assertRaises(redis.WatchError, watcher.incr('granted').execute)
