@@ -1,4 +1,4 @@
-/// The layout of an encrypted backup (docs/design/backup.md#encryption). *Do not change it.*
+/// The layout of an encrypted backup (docs/reference/backup-format.md#encryption). *Do not change it.*
 ///
 /// Invariant: a reader returns only bytes that were written with its key, in their order, and reports the end only where the writer
 /// ended. Each chunk is sealed with its number and with whether it is the last, as in the STREAM construction.

@@ -3,7 +3,7 @@ import TorcModel
 
 /// A piece of the change feed. Each slot's records are in the order in which they took effect.
 ///
-/// Archives store it (docs/design/feed.md#the-archive): do not change its form.
+/// Archives store it (docs/reference/backup-format.md#files-of-changes): do not change its form.
 package struct FeedChunk: Equatable, Sendable {
     /// A place at which every log is about to pass a cut.
     package struct Point: Equatable, Sendable {

@@ -3,7 +3,7 @@ import TorcModel
 
 /// One change in the feed: to a record that backups carry, or the flush of a database.
 ///
-/// Archives store it (docs/design/feed.md#the-archive): do not change its form.
+/// Archives store it (docs/reference/backup-format.md#files-of-changes): do not change its form.
 package struct FeedRecord: Equatable, Sendable {
     package enum Kind: UInt8, Sendable {
         case delete = 0

@@ -4,7 +4,7 @@ import TorcModel
 
 /// Says which log entries a run of a chunk's records comes from. `TimeCut` needs that to find a state between two points.
 ///
-/// Archives store it (docs/design/feed.md#the-archive): do not change its form.
+/// Archives store it (docs/reference/backup-format.md#files-of-changes): do not change its form.
 package struct FeedSpan: Equatable, Sendable {
     /// What an entry does for a transaction of several entries. The numbers are hashes of the ids of locks and votes.
     package enum Role: Equatable, Sendable {

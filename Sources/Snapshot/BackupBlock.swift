@@ -3,7 +3,7 @@ import TorcBase
 import TorcConsole
 import TorcModel
 
-/// A part of a backup, with a checksum over all that is written of it (docs/design/backup.md). *Do not change the form*: another one gets
+/// A part of a backup, with a checksum over all that is written of it (docs/reference/backup-format.md). *Do not change the form*: another one gets
 /// another `BackupFormat.number`.
 ///
 ///     0    kind, 4 bytes      1 head, 2 pieces of slots, 3 end, 4 users and settings

@@ -5,7 +5,7 @@ import TorcFeed
 import TorcModel
 import TorcSnapshot
 
-/// A file of changes in an archive (docs/design/feed.md#the-archive). Do not change its form: another one gets another number.
+/// A file of changes in an archive (docs/reference/backup-format.md#files-of-changes). Do not change its form: another one gets another number.
 package struct Segment: Equatable {
     private static let blockBytes: Int = 4 << 20
 

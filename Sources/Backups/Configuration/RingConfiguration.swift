@@ -2,7 +2,7 @@ import TorcBase
 import TorcConsole
 import TorcRingAccess
 
-/// The users and settings in a backup (docs/design/backup.md). *Do not change the encoding.*
+/// The users and settings in a backup (docs/reference/backup-format.md). *Do not change the encoding.*
 ///
 /// Every ring has a default user and a number of replicas, so an empty list means that this part was left out.
 package struct RingConfiguration: Equatable {

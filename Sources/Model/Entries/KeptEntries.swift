@@ -6,7 +6,7 @@ import TorcBase
 /// The ring does not remember what was removed. So it says what was not: an entry that is in no such list, and is not sent anew, is
 /// there no more.
 ///
-/// Its form is that of backups (docs/design/backup.md): *do not change*.
+/// Its form is that of backups (docs/reference/backup-format.md): *do not change*.
 package struct KeptEntries: Equatable, Sendable {
     /// Of each its mark, in no order that means anything.
     package private(set) var marks: [UInt64]

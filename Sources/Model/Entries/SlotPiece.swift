@@ -10,7 +10,7 @@ import TorcBase
 ///
 /// Entries stand under their names in the slot (`Space`): equal names in two slots are two things.
 ///
-/// Its form is that of backups and of `GET /cluster/slots/…` (docs/design/backup.md): *do not change*.
+/// Its form is that of backups and of `GET /cluster/slots/…` (docs/reference/backup-format.md): *do not change*.
 package struct SlotPiece: Equatable, Sendable {
     package enum Kind: UInt8, Sendable {
         /// Entries from the first on: what came before of this slot does not count.
