@@ -1,8 +1,9 @@
+import TorcAdmin
 import TorcBackups
 import TorcConsole
 import TorcFollowing
 import TorcMigration
-import TorcModel
+import TorcRequests
 import TorcRestart
 import TorcSetup
 import TorcSnapshot

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBackups
 import TorcBase
 import TorcClient
@@ -6,6 +7,7 @@ import TorcFollowing
 import TorcMigration
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRestart
 import TorcRingAccess
 import TorcSetup

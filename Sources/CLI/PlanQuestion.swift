@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcConsole
 import TorcFlags
 import TorcModel

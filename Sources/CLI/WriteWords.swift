@@ -1,5 +1,6 @@
 import TorcConsole
 import TorcModel
+import TorcRequests
 import TorcSnapshot
 
 /// The words of a command that writes, behind its name.

@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What a node answered: the object as it came, and what it says.
 package struct Answer: Sendable {

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcUV
 
 /// A connection to one server: requests are pipelined on it and answered in order.

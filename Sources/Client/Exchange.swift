@@ -1,6 +1,7 @@
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A request on its way to an answer.
 struct Exchange {

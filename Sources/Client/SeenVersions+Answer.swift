@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 extension SeenVersions {
     /// Notes what an answer shows.

@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Leaving a node that says it is cut off from the majority of its ring.
 ///

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcUV
 
 /// The client's work, on its loop: each request goes to the node that leads its slot (`RingMap`), as far as there is a

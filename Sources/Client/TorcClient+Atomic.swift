@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Operations that depend on what is there, each done in one step.
 extension TorcClient {

@@ -2,6 +2,7 @@ import Synchronization
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Commands of Redis.
 extension TorcClient {

@@ -1,6 +1,7 @@
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Requests on keys of database 0 that hash to several slots. Any node can coordinate them. The client sends them as requests of
 /// `Database.zeroInOneSlot`, so they keep their order among each other, and reach the leader at once in a ring with `-db0 single`.

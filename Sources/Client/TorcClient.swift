@@ -2,6 +2,7 @@ import Synchronization
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A client of a ring. It sends each request to the node that leads its key, as far as it can reach it, else to any other, and
 /// goes on with another one where a node fails. May be used from any task.

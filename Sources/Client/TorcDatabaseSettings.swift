@@ -1,4 +1,4 @@
-import TorcModel
+import TorcAdmin
 import TorcProtocol
 
 /// Redis's `maxmemory-policy`: which keys a database gives up when it is over its `maxmemory`.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What a compare-and-set wants to find. A value whose time is over counts as absent.
 public enum TorcExpectation: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// The replicated records in which the ring keeps its own history and users.
 package protocol SystemRecords {

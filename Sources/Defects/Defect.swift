@@ -60,6 +60,8 @@ package enum Defect: String, CaseIterable, Sendable {
     // Shared entries
     /// A shared entry records only the request id of its last write.
     case forgetSharedRequestIDs = "forget-shared-request-ids"
+    /// Two SETs of one key share an entry although their clients are told its version.
+    case shareVersionsOfOneKey = "share-versions-of-one-key"
     /// A read overtakes the writes that its node has batched for its own shards.
     case readPastOwnWrites = "read-past-own-writes"
 
@@ -270,22 +272,12 @@ package enum Defect: String, CaseIterable, Sendable {
     // Stored locks
     /// A locked slot serves ordinary requests.
     case servePastLocks = "serve-past-locks"
-    /// A slot aborts an abandoned lock without asking the deciding slot.
-    case unlockUnasked = "unlock-unasked"
-    /// The deciding slot stores no decision for the other slots.
-    case forgetDecisions = "forget-decisions"
 
     // Cross-slot transactions
     /// A slot that was only read passes validation without its reservation.
     case skipReadValidation = "skip-read-validation"
     /// Validation neither confirms the leader nor waits for its pending writes.
     case validateUnconfirmed = "validate-unconfirmed"
-    /// A slot prepares although it has lost its reservation.
-    case prepareUnreserved = "prepare-unreserved"
-    /// A slot decides although it has lost its reservation.
-    case decideUnreserved = "decide-unreserved"
-    /// A slot that may still decide reports the transaction as gone.
-    case hideReservations = "hide-reservations"
     /// A speculative run counts although it has read unfetched keys as missing.
     case commitOnMisses = "commit-on-misses"
     /// A span lists its keys without locking them.
@@ -304,8 +296,6 @@ package enum Defect: String, CaseIterable, Sendable {
     case forgetCutsAtRestart = "forget-cuts-at-restart"
     /// A backup reads a shard without marking it first.
     case readShardsUnmarked = "read-shards-unmarked"
-    /// A backup's snapshot of the ring's only shard begins while cross-slot transactions still run there.
-    case markAmidTransactions = "mark-amid-transactions"
 
     // The change feed
     /// A shard is marked for followers while it has a prepared transaction or staged effects.
@@ -364,8 +354,6 @@ package enum Defect: String, CaseIterable, Sendable {
     case runPastKeyLocks = "run-past-key-locks"
     /// A writing transaction takes shared locks.
     case shareKeyLocks = "share-key-locks"
-    /// A new leader does not lock the keys of stored intents.
-    case forgetIntents = "forget-intents"
     /// Transactions pass a shard's cut mark in any order.
     case prepareAcrossCuts = "prepare-across-cuts"
     /// A backup opens its cut without locking all shards.
@@ -383,6 +371,14 @@ package enum Defect: String, CaseIterable, Sendable {
     case reshapePastVotes = "reshape-past-votes"
     /// A shard votes for computed effects although it has lost their reservations.
     case voteUnreserved = "vote-unreserved"
+    /// A part of a parallel commit locks its keys in only one of its slots.
+    case lockFirstSlotOnly = "lock-first-slot-only"
+    /// A part of a parallel commit runs although a key under WATCH has changed.
+    case ignoreWatchesOfParts = "ignore-watches-of-parts"
+    /// A new leader discards the staged effects of a prepared vote.
+    case discardVotedPieces = "discard-voted-pieces"
+    /// The vote under a client's request id is sent together with the others.
+    case sendNamedVoteEarly = "send-named-vote-early"
     /// The coordinator sends prepares before the shards that were only read are validated.
     case voteBeforeValidation = "vote-before-validation"
     // The order of a connection

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Knows what commands mean. Replication is handed one, as it is handed a store.
 package protocol ProcedureRunner: AnyObject {
@@ -28,8 +29,12 @@ package protocol ProcedureRunner: AnyObject {
     /// The end from which the blocking command of a waiter pops; nil if it reads streams.
     func side(poppedBy procedure: Procedure) -> Side?
 
-    /// The procedure's commands as a bundle; nil if one of them needs keys of several slots together.
-    func bundle(of procedure: Procedure) -> CommandBundle?
+    /// The procedure's commands as a bundle; nil if one of them needs keys of several shards together.
+    /// - Parameter shards: says which shard has a slot. Without it, each command has to keep to a single slot.
+    func bundle(of procedure: Procedure, shards: ((Slot) -> ShardID)?) -> CommandBundle?
+
+    /// Nil unless some of the transaction's commands can run at their leaders.
+    func divide(_ procedure: Procedure) -> DividedTransaction?
 
     /// Nil unless the procedure is a lone FLUSHALL, or FLUSHDB of the sharded database 0.
     func flushScope(of procedure: Procedure) -> FlushScope?

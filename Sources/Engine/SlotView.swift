@@ -1,4 +1,6 @@
+import TorcAdmin
 import TorcModel
+import TorcRequests
 
 /// A shard as a procedure sees it: what is committed, under the writes that are pending, under what the procedure has done so far.
 package protocol SlotView: AnyObject {

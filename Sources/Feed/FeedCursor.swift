@@ -1,6 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcModel
+import TorcRequests
 
 /// Merges the logs of a ring into one feed (docs/design/feed.md). It does no I/O: its driver asks nodes about `wanted`, and hands it the
 /// answers.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Which records a follower wants: those of backups, except for some databases.
 package struct FeedFilter: Equatable, Sendable {

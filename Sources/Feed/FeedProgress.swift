@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// All that a follower must store to go on where it has stopped. Do not change its form.
 package struct FeedProgress: Equatable, Sendable {

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcModel
+import TorcRequests
 
 /// Says which log entries a run of a chunk's records comes from. `TimeCut` needs that to find a state between two points.
 ///
@@ -48,18 +49,21 @@ package struct FeedSpan: Equatable, Sendable {
 extension FeedSpan.Role {
     /// Reads the role from the entry's changes to votes, locks and decisions.
     init(of entry: LogEntry, defect: Defect?) {
-        var (found, isDecision): (FeedSpan.Role, Bool) = (.plain, false)
+        var (found, isFinal): (FeedSpan.Role, Bool) = (.plain, false)
         // A long command may lock several slots. Only the lock beside its staged effects changes with every piece, so that one names it.
         let home: Slot? = Self.lowestSlot(changing: defect == .followLowestLock ? .lock : .staged, in: entry)
         entry.forEachPlacedChange { change, slot in
-            guard !isDecision, let space = Space(of: change.key, in: slot) else { return }
+            guard !isFinal, let space = Space(of: change.key, in: slot) else { return }
             switch space {
-            case .votes: found = Self.role(ofVote: change, in: slot) ?? found
+            case .votes:
+                guard let role = Self.role(ofVote: change, in: slot, of: entry) else { break }
+                found = role
+                if case .prepare = role { isFinal = true }
             case .intents: found = Self.role(ofLock: change, Self.hash(named: change.key, in: slot))
             case .lock where slot == home ?? slot: found = Self.role(ofLock: change, Self.hash(UInt64(slot.index), 0))
             case .decisions where change.value != nil:
                 let id: UInt64 = Self.hash(named: change.key, in: slot)
-                (found, isDecision) = (.prepare(lock: id, transaction: id), true)
+                (found, isFinal) = (.prepare(lock: id, transaction: id), true)
             default: break
             }
         }
@@ -75,12 +79,17 @@ extension FeedSpan.Role {
     }
 
     /// Nil for a deletion, which changes no key and may share its entry with another vote's commit.
-    private static func role(ofVote change: ChangeView, in slot: Slot) -> FeedSpan.Role? {
+    private static func role(ofVote change: ChangeView, in slot: Slot, of entry: LogEntry) -> FeedSpan.Role? {
         guard let value = change.value, let attempt = Vote.ID(name: change.key, in: slot)?.attempt else { return nil }
         var reader: ByteReader = ByteReader(Array(value))
-        let id: UInt64 = hash(attempt.origin, attempt.number)
-        return !change.isPatch && (try? Vote(from: &reader))?.intent != nil
-            ? .prepare(lock: id, transaction: id) : .apply(lock: id)
+        let (id, intent): (UInt64, Vote.Intent?) = (
+            hash(attempt.origin, attempt.number), change.isPatch ? nil : (try? Vote(from: &reader))?.intent
+        )
+        // The entries that apply staged effects name only their lock, so that stands for the vote too.
+        let isStaged: Bool = intent?.stagedUnder != nil || lowestSlot(changing: .lock, in: entry) != nil
+        let lock: UInt64 = isStaged ? hash(UInt64(slot.index), 0) : id
+        // The vote under a client's request id is committed from the start.
+        return intent != nil || entry.request.isNamed ? .prepare(lock: lock, transaction: id) : .apply(lock: lock)
     }
 
     /// A lock is open when it is first stored. Every later change belongs to its resolution.

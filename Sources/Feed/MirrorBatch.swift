@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Folds a run of the feed into the steps that a standby takes for it. A step changes each record at most once, so it can be repeated.
 /// A flush is a step of its own.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Finds the collections that have pages in a snapshot, but no head. The source has a garbage marker for each, which backups leave out.
 package struct OrphanedPages {

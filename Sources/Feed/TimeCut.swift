@@ -1,5 +1,6 @@
 import TorcDefects
 import TorcModel
+import TorcRequests
 
 /// Finds the state of a moment between two consistent points (docs/design/feed.md#between-points).
 ///

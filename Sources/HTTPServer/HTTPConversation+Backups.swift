@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The jobs behind `torc backup` and `torc restore`.
 extension HTTPConversation {

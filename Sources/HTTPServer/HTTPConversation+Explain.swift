@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcWire
 
 extension HTTPConversation {

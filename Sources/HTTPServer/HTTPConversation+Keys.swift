@@ -1,6 +1,7 @@
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Jobs that read or write keys.
 extension HTTPConversation {

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A client that speaks HTTP: a program, a person with `curl`, or a browser.
 ///

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// `GET /kv`: a page of the ring's keys.
 final class HTTPKeysJob: SlotAsker {

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcConnections
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcSnapshot
 import TorcUV
 

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Serves one request of a standby's follower.
 ///

@@ -1,4 +1,5 @@
 import Glibc
+import TorcAdmin
 import TorcFlags
 import TorcModel
 import TorcServer

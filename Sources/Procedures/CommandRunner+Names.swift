@@ -2,6 +2,7 @@ import TorcCommands
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 extension CommandRunner {
     package func declaredKeys(of procedure: Procedure, in layout: DatabaseLayout) -> [(key: [UInt8], database: Database)] {
@@ -24,5 +25,9 @@ extension CommandRunner {
 
     package func side(poppedBy procedure: Procedure) -> Side? { procedure.commands.first.flatMap(Side.init(poppedBy:)) }
 
-    package func bundle(of procedure: Procedure) -> CommandBundle? { CommandBundle(procedure) }
+    package func bundle(of procedure: Procedure, shards: ((Slot) -> ShardID)?) -> CommandBundle? {
+        CommandBundle(procedure, shards: shards)
+    }
+
+    package func divide(_ procedure: Procedure) -> DividedTransaction? { DividedTransaction(procedure) }
 }

@@ -2,6 +2,7 @@ import TorcCommands
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Runs procedures whose words are commands of Redis. No I/O: the simulator has the same.
 package final class CommandRunner: ProcedureRunner {

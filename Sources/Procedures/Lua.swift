@@ -1,7 +1,7 @@
 import CTorcLua
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// An interpreter with Redis's sandbox. It is made when the first script comes.
 final class Lua {

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// A client's commands with the scripts that they name, as far as this node knows them.
 package final class PreparedProcedure {

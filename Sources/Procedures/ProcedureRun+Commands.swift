@@ -1,6 +1,7 @@
 import TorcCommands
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Runs one command on a view, whether it came from a client, a transaction or a script.
 extension ProcedureRun {

@@ -3,6 +3,7 @@ import TorcCommands
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// SCAN, KEYS, DBSIZE, RANDOMKEY, FLUSHDB and FLUSHALL in scripts and transactions, and in a ring of one shard also by themselves.
 extension ProcedureRun {

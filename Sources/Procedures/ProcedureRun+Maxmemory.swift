@@ -1,5 +1,5 @@
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Redis's rules for a database that is over its `maxmemory`. Called only while some database may be.
 extension ProcedureRun {

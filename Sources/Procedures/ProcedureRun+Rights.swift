@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// A script may do what its caller may. The commands of a procedure itself were checked where their client is.
 extension ProcedureRun {

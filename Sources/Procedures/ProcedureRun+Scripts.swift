@@ -3,6 +3,7 @@ import TorcCommands
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 extension ProcedureRun {
     func run(_ known: Script?, _ words: Words, _ kind: ScriptCommand, from start: Draft.Mark) throws(RedisFault) {

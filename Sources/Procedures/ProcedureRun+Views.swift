@@ -1,8 +1,8 @@
 import TorcBase
 import TorcCommands
 import TorcEngine
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 extension ProcedureRun {
     /// As `ProcedureRunner.run` of a `CommandView`.

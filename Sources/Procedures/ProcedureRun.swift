@@ -3,6 +3,7 @@ import TorcCommands
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 typealias Words = UnsafeBufferPointer<Bytes>
 

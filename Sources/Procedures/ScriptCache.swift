@@ -1,7 +1,7 @@
 import Glibc
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// The scripts that a node knows without asking the ring: what EVAL brought, and what it has fetched. Beyond its bound the half goes that
 /// was not used for longest.

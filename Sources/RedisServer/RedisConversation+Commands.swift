@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// The general path: the session classifies a command, which then goes to a slot, the node or a job.
 extension RedisConversation {

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// READONLY and CLIENT CONSISTENCY one: reads from any copy, which are monotonic within the connection.
 ///

@@ -1,5 +1,5 @@
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Counts the outcomes of commands for INFO.
 extension RedisConversation {

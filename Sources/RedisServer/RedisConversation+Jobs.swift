@@ -2,6 +2,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Jobs: commands that take several steps. A job runs alone on its connection.
 extension RedisConversation: SlotAsker {

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A `SplitRead` whose parts are under way. Each has its own place in the order of answers, and the last place gets the whole reply.
 final class OpenSplit {

@@ -1,10 +1,10 @@
 import TorcBase
 import TorcConnections
 import TorcCoordination
-import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// The fast path for plain GETs and SETs, which go from the read buffer to the coordinator without a copy.
 extension RedisConversation {

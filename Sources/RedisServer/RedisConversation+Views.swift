@@ -4,6 +4,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Hands commands to the coordinator straight from the read buffer, up to 16 at a time. This is the route of most commands on keys and of
 /// scripts that have run before. The others go through the session: those that wait, name several slots or are refused.

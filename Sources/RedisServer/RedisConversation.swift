@@ -6,6 +6,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A client that speaks the Redis protocol.
 ///

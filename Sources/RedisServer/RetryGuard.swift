@@ -1,9 +1,9 @@
 import TorcBase
 import TorcConnections
-import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// Replies to commands that the ring could not serve.

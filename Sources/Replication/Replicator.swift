@@ -99,7 +99,9 @@ package final class Replicator {
     /// The log entries of clients' writes that this node has applied since its start.
     package internal(set) var appliedWriteCount: UInt64 = 0
     package internal(set) var sizeAllowance: SizeAllowance = SizeAllowance()
-    var migration: MigrationActivity = MigrationActivity()
+    private var migration: MigrationActivity = MigrationActivity()
+    /// True while the thousands of shards of an upgraded ring are being reconfigured.
+    package var isMigrating: Bool { migration.isOngoing(at: now) && hasCrowdedGroups }
 
     var agenda: ShardAgenda
     var acknowledged = AcknowledgedShards()
@@ -252,7 +254,9 @@ package final class Replicator {
 
     func noteReconfigured(_ replica: Replica) {
         configurations.noteChange(of: replica.shard)
-        if let configuration = replica.configuration { noteIfMigrated(configuration) }
+        if let configuration = replica.configuration, migration.note(configuration, at: now, isCrowded: hasCrowdedGroups) {
+            sizeAllowance.grant(MigrationActivity.allowance, now: now, timeout: settings.requestTimeout)
+        }
     }
 
     /// False until this node has heard how the ring is divided.

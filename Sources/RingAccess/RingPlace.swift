@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcClient
 import TorcConsole
 import TorcModel

@@ -29,6 +29,8 @@ package struct ServingSettings: Sendable {
     package var keptReplyBytesMax: Int = Limits.keptReplyBytesPerSlotMax
     /// Changes of a long command that one log entry stages or applies. Requests for other slots wait for that.
     package var stagedChangesMax: Int = 512
+    /// The changes or commands in one vote, unless a single slot has more. A shard gets several votes for a larger transaction.
+    package var voteChangesMax: Int = 8_192
     /// How long the loop waits for a long command in one turn, and how long after that it may do so again.
     package var slice: Gate.Slice = .time(.microseconds(400))
     package var slicePause: Duration = .zero

@@ -36,7 +36,7 @@ extension ShardService {
 
     /// True if nothing needs a tick within `span`.
     package func isIdle(for span: Duration) -> Bool {
-        replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && !slotLocks.hasLocks
+        replicator.isIdle && nextTurnAt == nil && !memory.hasMemoryLimits && keyspace.flushing.isEmpty && storedCommits.isEmpty
             && votes.isEmpty && waitingRequests.blockedShards.isEmpty && lockTable.longCommands.isEmpty
             && expirer.isIdle(for: span)
             && !feed.isFollowed

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBase
 import TorcKeyspace
 import TorcModel
@@ -63,7 +64,7 @@ package final class ShardService {
     let feedClock: FeedClock
     package let feed: FeedSource
     let mirror: Mirror
-    let lockSteps: LockSteps
+    package let storedCommits: StoredCommits
     let partRunner: PartRunner
     let voter: Voter
     let surveyor: Surveyor
@@ -80,7 +81,7 @@ package final class ShardService {
     package let parking: Parking
     let busyNotices: BusyNotices
     let relocations: StoredRelocations
-    package let lockResolver: LockResolver
+    let lockResolver: LockResolver
     package let requestRuns: RequestRuns
 
     package init(_ replicator: Replicator, settings: ServingSettings) {
@@ -133,12 +134,12 @@ package final class ShardService {
             replicator, config, runState, keyspace, keyEvents, blockedClients, clearance, collector, flushCollector, upkeep,
             slotLocks, writeSets)
         lineages = Lineages(replicator, keyspace, clearance, writeSets)
-        backupCuts = BackupCuts(replicator, config, lockTable, keyspace, reservations, writeSets, lineages)
+        backupCuts = BackupCuts(replicator, config, lockTable, keyspace, slotLocks, reservations, writeSets, lineages)
         backupReader = BackupReader(replicator, keyspace, backupCuts)
         feedClock = FeedClock(replicator, config, lockTable, keyspace, clearance, reservations, writeSets, lineages, backupCuts)
         feed = FeedSource(replicator, config, mirrorHold, lineages, backupCuts, feedClock)
         mirror = Mirror(replicator, config, cold, keyspace, mirrorHold, waitingRequests, slotLocks, reservations, writeSets)
-        lockSteps = LockSteps(replicator, responder, keyspace, slotLocks, reservations, writeSets)
+        storedCommits = StoredCommits(replicator, config, responder, keyspace, clearance, slotLocks, reservations, writeSets)
         partRunner = PartRunner(
             replicator, lockTable, runState, cold, clearance, evictor, memory, reservations, keyLocks, writeSets, executor)
         voter = Voter(
@@ -147,18 +148,18 @@ package final class ShardService {
         surveyor = Surveyor(replicator, keyspace, keyQueries, writeSets)
         participant = Participant(
             replicator, lockTable, responder, cold, keyspace, watchHistory, heldReads, accesses, memory, slotLocks, reservations,
-            keyLocks, writeSets, executor, backupCuts, lockSteps, voter, surveyor)
+            keyLocks, writeSets, backupCuts, voter, surveyor)
         provisional = ProvisionalResponder(replicator, responder, keyEvents, memory, votes)
         inPlaceReads = InPlaceReads(replicator, responder, keyspace, clearance, heldReads, memory, executor)
         earlyAnswers = EarlyAnswers(replicator, keyspace, keyEvents, clearance, executor, inPlaceReads)
         readPath = ReadPath(
             replicator, runState, responder, cold, keyspace, keyQueries, watchHistory, clearance, waitingRequests, heldReads,
-            memory, longCommandQueue, writeSets, executor, backupCuts, backupReader, lockSteps, participant, provisional,
+            memory, longCommandQueue, writeSets, executor, backupCuts, backupReader, storedCommits, participant, provisional,
             inPlaceReads, earlyAnswers)
         overtakenWrites = OvertakenWrites(replicator, lockTable)
         writePath = WritePath(
             replicator, runState, responder, cold, keyspace, keyEvents, clearance, waitingRequests, memory, longCommandQueue,
-            writeSets, executor, mirror, lockSteps, voter, participant, provisional, earlyAnswers, overtakenWrites)
+            writeSets, executor, mirror, storedCommits, voter, participant, provisional, earlyAnswers, overtakenWrites)
         sharedWrites = SharedWrites(replicator, keyspace, keyEvents, clearance, writeSets, executor, earlyAnswers, writePath)
         longCommands = LongCommands(
             replicator, config, lockTable, runState, responder, keyspace, waitingRequests, heldReads, upkeep, evictor, memory,
@@ -172,7 +173,7 @@ package final class ShardService {
             slotLocks, reservations, keyLocks)
         relocations = StoredRelocations(replicator, lockTable, keyspace, writeSets)
         lockResolver = LockResolver(
-            replicator, config, lockTable, keyspace, clearance, slotLocks, reservations, votes, longCommands, admission,
+            replicator, config, lockTable, clearance, slotLocks, storedCommits, votes, longCommands, admission,
             relocations)
         requestRuns = RequestRuns(replicator, responder, executor, inPlaceReads, earlyAnswers, writePath, sharedWrites, parking)
         replicator.delegate = self

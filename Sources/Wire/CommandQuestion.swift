@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// A Redis command about the clients of all nodes, such as CLIENT LIST, as one node passes it to another.
 /// The sender has checked the client's permissions.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// What nodes tell each other while the ring's changes are followed (docs/design/feed.md).
 package enum FeedMessage: Equatable, Sendable {

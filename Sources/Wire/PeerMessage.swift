@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What nodes say to each other over their stream connection, after the handshake. Several of them make a
 /// frame; their order within a connection is kept.

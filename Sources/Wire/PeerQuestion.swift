@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What a node asks another one for somebody who wants to know it.
 package enum PeerQuestion: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A client's request on its way from the node it came to, the coordinator, to a node that can serve it.
 package struct ForwardedRequest: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Requests of clients on their way to the primary of their slots, in the order in which they came: those that a
 /// `RequestView` shows, and that have not been sent before. They go from the bytes of the client into a frame, and from the

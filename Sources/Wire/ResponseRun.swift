@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What became of requests that came in a `RequestRun`, in any order: of those that were carried out, as most are. Entries go
 /// from the table into a frame, and from the frame to the client.

@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcBase
-import TorcModel
 
 /// How nodes come to know the same users.
 package enum UsersMessage: Equatable, Sendable {

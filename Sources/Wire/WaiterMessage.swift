@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Between the coordinator of a blocking command and the leader of its slot. The coordinator numbers its waiters.
 package enum WaiterMessage: Equatable, Sendable {

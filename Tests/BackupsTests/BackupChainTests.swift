@@ -1,6 +1,7 @@
-import TorcTestRandom
 import TorcConsole
 import TorcModel
+import TorcRequests
+import TorcTestRandom
 import XCTest
 
 @testable import TorcBackupFiles

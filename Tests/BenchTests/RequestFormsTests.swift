@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 @testable import TorcBench
@@ -91,7 +92,7 @@ final class RequestFormsTests: XCTestCase {
             (Verb.get, .get), (.set, .write(Write(.set(value), for: .forever))), (.incr, .write(Write(.add(1), for: .kept))),
             (.fill, .write(Write(.set(value), if: .absent, for: .forever))), (.append, .write(Write(.append(value), for: .kept))),
             (.del, .write(Write(.delete, if: .present, for: .forever))),
-        ] as [(Verb, TorcModel.Operation)] {
+        ] as [(Verb, TorcRequests.Operation)] {
             for consistency in Consistency.allCases {
                 let reader = HTTPMessageReader()
                 bytes(.http, verb, key: 7, consistency: consistency).withUnsafeBytes { reader.append($0) }

@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBackups
 import TorcConsole
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import torc

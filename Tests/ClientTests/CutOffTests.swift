@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcClient

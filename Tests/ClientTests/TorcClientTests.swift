@@ -1,6 +1,7 @@
 import Synchronization
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 @testable import TorcClient

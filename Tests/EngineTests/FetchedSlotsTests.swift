@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcEngine

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcFeed
@@ -117,13 +118,19 @@ final class FeedCursorTests: XCTestCase {
     }
 
     /// Log n has slot n. Returns the keys of the state at each of the times.
-    private func states(at times: [UInt64], of logs: [(time: UInt64, changes: [LogEntry.KeyedChange])]...) throws -> [String] {
+    /// - Parameter named: the time of the entry that has a client's request id.
+    private func states(at times: [UInt64], named: UInt64? = nil, of logs: [(time: UInt64, changes: [LogEntry.KeyedChange])]...)
+        throws -> [String]
+    {
         var cursor = FeedCursor(at: FeedProgress(logs.indices.map { .init(at: position($0, 0), mark: 5) }))
         for (index, log) in logs.enumerated() {
             let entries: [LogEntry] = log.enumerated().map { number, item in
                 let version = version(UInt64(number + 1))
                 return LogEntry(
-                    version: version, request: RequestID(own: version), timestamp: Timestamp(milliseconds: item.time), key: [],
+                    version: version,
+                    request: item.time == named
+                        ? RequestID(origin: RequestID.originOfClient(1), number: 1) : RequestID(own: version),
+                    timestamp: Timestamp(milliseconds: item.time), key: [],
                     change: .several(item.changes.map { .init(key: $0.key, change: $0.change, slot: slot(index)) }))
             }
             cursor.take(.entries(entries + [mark(CutMark(number: 10), version(99), in: index)]), after: position(index, 0))
@@ -152,6 +159,28 @@ final class FeedCursorTests: XCTestCase {
                 (200, [set("b")]),
             ], [(500, [vote(in: 1, isPrepared: true)]), (500, [set("Y"), vote(in: 1, isPrepared: false)])])
         XCTAssertEqual(found, ["a", "XYab"])
+    }
+
+    func test_timeCut_hasANamedTransactionFromItsLastVoteOn() throws {
+        let found = try states(
+            at: [200, 400], named: 300, of: [(300, [set("X"), vote(in: 0, isPrepared: false)])],
+            [(100, [vote(in: 1, isPrepared: true)]), (3_000, [set("Y"), vote(in: 1, isPrepared: false)])])
+        XCTAssertEqual(found, ["", "XY"])
+    }
+
+    func test_timeCut_hasStagedEffectsOnlyWithAllVotesOfTheirTransaction() throws {
+        let (id, name) = (SlotLock.ID(slot: slot(0), version: .ticket(1, in: 1)), SlotLock.name(in: slot(0)))
+        var (lock, intent) = (SlotLock(id, home: id), Vote.Intent())
+        let open = put(name, encoded(lock))
+        (lock.state, intent.stagedUnder) = (.committed, id.version)
+        let prepared = put(vote(in: 0, isPrepared: true).key, encoded(Vote(among: [slot(0), slot(1)], intent)))
+        let found = try states(
+            at: [300, 500],
+            of: [
+                (100, [open]), (200, [prepared]), (2_000, [set("W"), put(name, encoded(lock)), vote(in: 0, isPrepared: false)]),
+                (2_100, [set("X"), .init(key: name, change: .delete)]),
+            ], [(400, [vote(in: 1, isPrepared: true)]), (2_000, [set("Y"), vote(in: 1, isPrepared: false)])])
+        XCTAssertEqual(found, ["", "WXY"])
     }
 
     func test_timeCut_hasATwoPhaseCommitFromItsDecisionOn() throws {

@@ -1,8 +1,9 @@
 import Foundation
+import TorcConsole
 import TorcCrypto
 import TorcFeed
-import TorcConsole
 import TorcModel
+import TorcRequests
 import TorcTestRandom
 import XCTest
 

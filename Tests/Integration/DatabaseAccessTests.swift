@@ -2,6 +2,7 @@ import Foundation
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 /// Databases 1 to 255 by JSON, HTTP and `torc`, and in backups.

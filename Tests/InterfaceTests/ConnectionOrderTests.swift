@@ -1,4 +1,5 @@
 import TorcBase
+import TorcRequests
 import XCTest
 
 @testable import TorcInterface

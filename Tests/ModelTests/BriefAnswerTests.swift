@@ -19,7 +19,7 @@ final class BriefAnswerTests: XCTestCase {
             ":999999999999999999\r\n",
             ":9223372036854775807\r\n", ":99999999999999999999\r\n", "$1\r\n1\r\n",
         ]
-        let one = texts.map { Array($0.utf8).withUnsafeBytes { ProcedureReply(only: $0).bytes } }
+        let one = texts.map { Array($0.utf8).withUnsafeBytes { ReplyPiece.bytes(of: $0) } }
         let replies: [[UInt8]?] = [nil, [], one[3] + one[4], Array(one[3].dropLast())] + one
         let single: [WriteAnswer] =
             [.written()] + numbers.map { .written(number: $0) } + values.map { .written(.value($0)) }

@@ -1,4 +1,6 @@
+import TorcAdmin
 import TorcBase
+import TorcRequests
 import XCTest
 
 @testable import TorcModel

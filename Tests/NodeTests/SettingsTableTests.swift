@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcFlags
 import TorcModel
 import TorcTestSupport

@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcRequests
 
 /// Runs commands as cross-slot transactions on slots in memory, and counts what they fetch and lock.
 final class FetchedRing {

@@ -2,6 +2,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import XCTest
 
 final class ScriptCacheTests: XCTestCase {

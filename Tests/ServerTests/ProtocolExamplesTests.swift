@@ -1,5 +1,6 @@
 import Foundation
 import TorcInterface
+import TorcRequests
 import TorcTestSupport
 import XCTest
 
@@ -60,7 +61,7 @@ final class ProtocolExamplesTests: XCTestCase {
         JSONResponseWriter.write(outcome, to: request, node: node, into: &output)
     }
 
-    private func outcome(of operation: TorcModel.Operation, key: [UInt8]) -> Outcome {
+    private func outcome(of operation: TorcRequests.Operation, key: [UInt8]) -> Outcome {
         sequence += 1
         let (version, time) = (Version(epoch: 1, sequence: sequence), Timestamp(milliseconds: 0))
         let computation: Computation

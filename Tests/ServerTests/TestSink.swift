@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcCoordination
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 @testable import TorcConnections
 @testable import TorcServer
@@ -8,7 +10,7 @@ import TorcModel
 /// Keeps what clients ask until the test answers it.
 final class TestSink: RequestTaker, NodeDesk {
     struct Submission {
-        let operation: TorcModel.Operation
+        let operation: TorcRequests.Operation
         let key: [UInt8]
         let slot: Slot
         let consistency: Consistency
@@ -111,7 +113,7 @@ final class TestSink: RequestTaker, NodeDesk {
     }
 
     func submit(
-        _ operation: TorcModel.Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64,
+        _ operation: TorcRequests.Operation, key: [UInt8], slot: Slot?, consistency: Consistency, token: UInt64,
         request: ClientRequest?
     ) {
         submissions += 1

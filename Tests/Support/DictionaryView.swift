@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcRequests
 
 /// Runs procedures on a dictionary, as the primary of a slot would on its table.
 package final class DictionaryView: SlotView {

@@ -1,6 +1,7 @@
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcRequests
 
 extension Batch {
     /// With a draft and a runner of its own.

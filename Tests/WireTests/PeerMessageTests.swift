@@ -1,3 +1,5 @@
+import TorcAdmin
+import TorcRequests
 import TorcTestShards
 import XCTest
 
@@ -63,7 +65,7 @@ final class PeerMessageTests: XCTestCase {
             .outcome(.full("f")),
             .outcome(.unavailable("u")), .redirect(configuration), .again,
         ]
-        let operations: [TorcModel.Operation] = [
+        let operations: [TorcRequests.Operation] = [
             .get, .set(value: [1], ttlMilliseconds: 7), .set(value: [], ttlMilliseconds: nil), .delete, .add(-1),
             .append([1]), .compareAndSet(expect: .value([1]), value: [2]),
         ]

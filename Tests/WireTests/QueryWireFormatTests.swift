@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestRandom
 import XCTest
 
@@ -66,27 +67,27 @@ final class QueryWireFormatTests: XCTestCase {
 
     func test_anyOperation_isTheSameThroughItsForm() throws {
         for _ in 0..<2_000 {
-            try check(TorcModel.Operation.query(.entries(list(5) { bytes() })))
+            try check(TorcRequests.Operation.query(.entries(list(5) { bytes() })))
             try check(
-                TorcModel.Operation.query(
+                TorcRequests.Operation.query(
                     .keys(
                         after: one([nil, bytes()]), countMax: UInt32(truncatingIfNeeded: random.next()))))
-            try check(TorcModel.Operation.query(.holders(version())))
-            try check(TorcModel.Operation.query(.place(KeyMark(hash: random.next()), after: one([nil, bytes()]))))
-            try check(TorcModel.Operation.query(.randomKey))
-            try check(TorcModel.Operation.query(.emptySlots))
+            try check(TorcRequests.Operation.query(.holders(version())))
+            try check(TorcRequests.Operation.query(.place(KeyMark(hash: random.next()), after: one([nil, bytes()]))))
+            try check(TorcRequests.Operation.query(.randomKey))
+            try check(TorcRequests.Operation.query(.emptySlots))
             try check(Outcome.answer(.slots([1, .max])))
             try check(
-                TorcModel.Operation.query(
+                TorcRequests.Operation.query(
                     .page(after: one([nil, bytes()]), known: one([nil, version()]), takesLarge: one([true, false]))))
             let cut = Cut(number: version().rawValue, slotsDone: one([0, 7, Slot.count]))
             for query in [
                 .page(after: bytes(), cut: cut), .closeCut(cut.number), SlotQuery.openCut,
             ] {
-                try check(TorcModel.Operation.query(query))
+                try check(TorcRequests.Operation.query(query))
             }
-            try check(TorcModel.Operation.query(.entriesSince(list(5) { bytes() }, version())))
-            try check(TorcModel.Operation.batch([keyedWrite()] + list(4) { keyedWrite() }))
+            try check(TorcRequests.Operation.query(.entriesSince(list(5) { bytes() }, version())))
+            try check(TorcRequests.Operation.batch([keyedWrite()] + list(4) { keyedWrite() }))
         }
     }
 
@@ -122,7 +123,7 @@ final class QueryWireFormatTests: XCTestCase {
         for kind: UInt8 in [3, 5] {
             for second: UInt8 in [0, 1, 2, 255] {
                 var reader = ByteReader([kind, second, 255, 255, 255, 127, 1, 2, 3])
-                XCTAssertThrowsError(try TorcModel.Operation(from: &reader))
+                XCTAssertThrowsError(try TorcRequests.Operation(from: &reader))
             }
         }
         var reader = ByteReader([10, 1, 255, 255, 255, 127, 1])
@@ -135,9 +136,9 @@ final class QueryWireFormatTests: XCTestCase {
         let write = KeyedWrite(key: [1], write: Write(.read, for: .kept))
         for (count, isRefused) in [(Limits.batchWritesMax, false), (Limits.batchWritesMax + 1, true)] {
             var writer = ByteWriter()
-            writer.write(TorcModel.Operation.batch(Array(repeating: write, count: count)))
+            writer.write(TorcRequests.Operation.batch(Array(repeating: write, count: count)))
             var reader = ByteReader(writer.bytes)
-            XCTAssertEqual((try? TorcModel.Operation(from: &reader)) == nil, isRefused)
+            XCTAssertEqual((try? TorcRequests.Operation(from: &reader)) == nil, isRefused)
         }
     }
 
@@ -145,7 +146,7 @@ final class QueryWireFormatTests: XCTestCase {
         for _ in 0..<20_000 {
             let start: [UInt8] = one([[3], [5], [5, 1], [5, 2], [5, 3], [5, 4], [5, 5], [5, 6], [5, 7], [5, 8]])
             var reader = ByteReader(start + random.bytes(Int.random(in: 0..<60, using: &random)))
-            _ = try? TorcModel.Operation(from: &reader)
+            _ = try? TorcRequests.Operation(from: &reader)
             let answer: [UInt8] = one([[10, 1], [10, 2], [10, 3], [10, 4], [10, 5, 1, 1, 1, 1, 1], [8], [9]])
             reader = ByteReader(answer + random.bytes(Int.random(in: 0..<60, using: &random)))
             _ = try? Outcome(from: &reader)

@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestRandom
 import XCTest
 
@@ -8,7 +9,7 @@ import XCTest
 /// Requests and their answers in the form in which several go in one message.
 final class RequestRunTests: XCTestCase {
     private struct Asked: Equatable {
-        let operation: TorcModel.Operation
+        let operation: TorcRequests.Operation
         let key: [UInt8]
         let slot: Slot
         let consistency: Consistency
@@ -18,7 +19,7 @@ final class RequestRunTests: XCTestCase {
     private func random() -> Asked {
         let key = (0..<Int.random(in: 1...40, using: &testRandom)).map { _ in UInt8.random(in: 0...255, using: &testRandom) }
         let value = (0..<Int.random(in: 0...300, using: &testRandom)).map { _ in UInt8.random(in: 0...255, using: &testRandom) }
-        let operations: [TorcModel.Operation] = [.get, .write(Write(.set(value), for: .forever))]
+        let operations: [TorcRequests.Operation] = [.get, .write(Write(.set(value), for: .forever))]
         return Asked(
             operation: operations.randomElement(using: &testRandom)!, key: key, slot: Slot(key: key),
             consistency: Consistency.allCases.randomElement(using: &testRandom)!,
@@ -73,7 +74,7 @@ final class RequestRunTests: XCTestCase {
             Script(sha: Array(repeating: $0, count: 40), text: Array(repeating: $0, count: 500), isReadOnly: false)
         }
         let resp = Array("*2\r\n$4\r\nINCR\r\n$1\r\nk\r\n".utf8)
-        var (run, wanted) = (RequestRun(origin: 1), [TorcModel.Operation]())
+        var (run, wanted) = (RequestRun(origin: 1), [TorcRequests.Operation]())
         for number in 0..<40 {
             resp.withUnsafeBytes { bytes in
                 let command = CommandView(
@@ -89,7 +90,7 @@ final class RequestRunTests: XCTestCase {
         writer.write(run)
         XCTAssertLessThan(writer.count, run.bytes.count + 4 * 500)
         var reader = ByteReader(writer.bytes)
-        var seen: [TorcModel.Operation] = []
+        var seen: [TorcRequests.Operation] = []
         (try reader.read() as RequestRun).forEach(upTo: 16) { requests, _ in seen += requests.map(\.operation) }
         XCTAssertEqual(seen, wanted)
         guard case .procedure(let procedure) = seen[1] else { return XCTFail("no procedure") }

@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestRandom
 import XCTest
 
@@ -117,9 +118,9 @@ final class WireFormatTests: XCTestCase {
         var reader = ByteReader(writer.bytes)
         XCTAssertThrowsError(try LogEntry.Change(from: &reader))
         writer = ByteWriter()
-        writer.write(TorcModel.Operation.batch([]))
+        writer.write(TorcRequests.Operation.batch([]))
         reader = ByteReader(writer.bytes)
-        XCTAssertThrowsError(try TorcModel.Operation(from: &reader))
+        XCTAssertThrowsError(try TorcRequests.Operation(from: &reader))
     }
 
     func test_operations_writtenAndRead_areEqual_andRefusedWhenCut() throws {
@@ -127,7 +128,7 @@ final class WireFormatTests: XCTestCase {
         let expectations: [Expectation] = [.absent, .value([]), .value([1, 2]), .version(version)]
         for expectation in expectations {
             try check(expectation)
-            try check(TorcModel.Operation.compareAndSet(expect: expectation, value: [3]))
+            try check(TorcRequests.Operation.compareAndSet(expect: expectation, value: [3]))
         }
         let others: [Expectation] = [.any, .present]
         for expectation in others { try check(expectation) }
@@ -141,16 +142,16 @@ final class WireFormatTests: XCTestCase {
         for action in actions {
             for lifetime in lifetimes {
                 try check(Write(action, if: .present, for: lifetime, answersOld: true))
-                try check(TorcModel.Operation.write(Write(action, for: lifetime)))
+                try check(TorcRequests.Operation.write(Write(action, for: lifetime)))
             }
         }
         try check(
-            TorcModel.Operation.batch([
+            TorcRequests.Operation.batch([
                 KeyedWrite(key: [1], write: Write(.append([2]), for: .kept), isRequired: false),
                 KeyedWrite(key: [2], write: Write(.delete, for: .forever)),
             ]))
-        for amount in [Int64.min, -1, 0, 1, .max] { try check(TorcModel.Operation.add(amount)) }
-        for bytes in [[], [0, 255]] as [[UInt8]] { try check(TorcModel.Operation.append(bytes)) }
+        for amount in [Int64.min, -1, 0, 1, .max] { try check(TorcRequests.Operation.add(amount)) }
+        for bytes in [[], [0, 255]] as [[UInt8]] { try check(TorcRequests.Operation.append(bytes)) }
     }
 
     func test_outcomes_writtenAndRead_areEqual_andRefusedWhenCut() throws {
@@ -182,7 +183,7 @@ final class WireFormatTests: XCTestCase {
     func test_unknownForms_areRefused() {
         for byte: UInt8 in [99, 255] {
             var reader = ByteReader([byte, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
-            XCTAssertThrowsError(try TorcModel.Operation(from: &reader))
+            XCTAssertThrowsError(try TorcRequests.Operation(from: &reader))
             reader = ByteReader([byte, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
             XCTAssertThrowsError(try WriteAnswer(from: &reader))
             reader = ByteReader([byte, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
@@ -232,7 +233,7 @@ final class WireFormatTests: XCTestCase {
             read(Entry.self)
             read(LogEntry.self)
             read(RememberedRequest.self)
-            read(TorcModel.Operation.self)
+            read(TorcRequests.Operation.self)
             read(Outcome.self)
             read(RingRecord.self)
             read(NodeAddress.self)

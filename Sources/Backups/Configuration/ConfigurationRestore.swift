@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcConsole
-import TorcModel
 import TorcRingAccess
 import TorcSnapshot
 

@@ -1,6 +1,6 @@
+import TorcAdmin
 import TorcBase
 import TorcClient
-import TorcModel
 
 /// A setting of the ring or of a database, as `torc RING` spells it.
 package struct SavedSetting: Equatable {

@@ -2,6 +2,7 @@ import TorcBackupFiles
 import TorcBase
 import TorcConsole
 import TorcModel
+import TorcRequests
 import TorcSnapshot
 
 /// Reads a backup, block by block; whatever is wrong with the bytes is an error that says so.

@@ -2,6 +2,7 @@ import TorcBackupFiles
 import TorcBase
 import TorcConsole
 import TorcModel
+import TorcRequests
 import TorcSnapshot
 
 /// Writes a backup from its beginning to its end. What it keeps in memory is one block.

@@ -1,4 +1,5 @@
 import Glibc
+import TorcAdmin
 import TorcBackupFiles
 import TorcConsole
 import TorcModel

@@ -2,6 +2,7 @@ import Glibc
 import TorcConsole
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 
 /// Reads the slots of a running ring at one `Cut`, as pieces in slot order (docs/design/backup.md).

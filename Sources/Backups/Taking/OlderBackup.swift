@@ -1,6 +1,7 @@
 import TorcBackupFiles
 import TorcConsole
 import TorcModel
+import TorcRequests
 
 /// The backup that another one is to go on from.
 package struct OlderBackup {

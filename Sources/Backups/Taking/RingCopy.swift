@@ -2,6 +2,7 @@ import TorcBackupFiles
 import TorcConsole
 import TorcFeed
 import TorcModel
+import TorcRequests
 import TorcRingAccess
 
 /// Writes a running ring in the form of a backup: for BACKUP, and as the snapshot from which a follower starts.

@@ -2,6 +2,7 @@ import TorcBase
 import TorcConsole
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 
 /// Asks a ring for what is in its slots (`GET /cluster/slots/…`).

@@ -1,7 +1,7 @@
 import Glibc
+import TorcAdmin
 import TorcClient
 import TorcConsole
-import TorcModel
 import TorcProtocol
 
 /// Asks a ring about its state.

@@ -1,9 +1,9 @@
+import TorcAdmin
 import TorcBackupFiles
 import TorcBase
 import TorcClient
 import TorcConsole
 import TorcFlags
-import TorcModel
 import TorcProtocol
 
 /// SUPPORT: writes the state and the recent logs of all nodes to one text file, which its sender can read through first.

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcUV
 
 /// `ACL …`, which nodes take in the protocol of Redis only. It is sent once, and answered as any command is in JSON.

@@ -2,6 +2,7 @@ import TorcControl
 import TorcCoordination
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 import TorcWire
 

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcMembership
 import TorcModel
 import TorcReplication

@@ -1,7 +1,7 @@
-import TorcInterface
-import TorcModel
-import TorcWire
+import TorcAdmin
 import TorcControl
+import TorcInterface
+import TorcWire
 
 /// Settings, users and operations, as the server and Control see them.
 extension RingNode {

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBase
 import TorcControl
 import TorcCoordination
@@ -6,6 +7,7 @@ import TorcInterface
 import TorcMembership
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 import TorcStore
 import TorcWire

@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Whole databases, and databases other than the procedure's own. In a ring of several shards those take a cross-slot transaction.
 extension Context {

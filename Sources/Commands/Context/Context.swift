@@ -3,6 +3,7 @@ import TorcEngine
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 package typealias Bytes = UnsafeRawBufferPointer
 

@@ -1,6 +1,7 @@
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Changes to a key of any type.
 extension Context {

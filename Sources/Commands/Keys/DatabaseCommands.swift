@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// MOVE and SWAPDB.
 enum DatabaseCommands {

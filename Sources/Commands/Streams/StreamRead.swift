@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// XREAD and XREADGROUP. Streams are checked and served in one pass: a fault at a later one takes back what the earlier ones gave.
 struct StreamRead {

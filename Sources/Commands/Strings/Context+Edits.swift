@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// The rules for computing a string from a string. Redis's commands and the operations of JSON, HTTP and `TorcClient` share them.
 extension Context {

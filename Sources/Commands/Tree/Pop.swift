@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Which key a pop of a list or sorted set takes from, and what it waits for where there is none.
 struct Pop {

@@ -1,6 +1,6 @@
 import TorcEngine
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 extension Side {
     init(_ word: Bytes, front: StaticString = "left", back: StaticString = "right") throws(RedisFault) {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Decides which key names and logged commands a report may show to a user: only those of keys that the user may GET.
 package struct KeyVisibility {

@@ -1,6 +1,6 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
-import TorcModel
 import TorcRedis
 
 /// Connects the ring's users to `Access`: follows their changes, submits edits, and applies `-password-file`.

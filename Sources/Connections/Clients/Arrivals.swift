@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// Connections that were read in one turn. They are served together, so that the keys of clients without pipelines can be prefetched too.
 struct Arrivals {

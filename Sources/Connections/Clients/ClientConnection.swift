@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// A client's connection. It decides when to read, write and close; its `Conversation` handles the protocol.

@@ -1,5 +1,6 @@
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 /// Routes answers to their connections by token.
 extension Clients: Replies {

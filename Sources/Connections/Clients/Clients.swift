@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// Owns the client connections, submits their requests and returns the answers.

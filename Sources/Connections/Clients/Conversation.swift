@@ -3,6 +3,7 @@ import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// The protocol of one client connection. It decodes requests and encodes their answers in order. `ClientConnection` owns the stream.
 package protocol Conversation: AnyObject {

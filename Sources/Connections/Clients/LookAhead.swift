@@ -1,6 +1,7 @@
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Parses plain commands ahead, so that their keys can be prefetched. In a large table, the cache misses of several lookups then overlap.
 package struct LookAhead {

@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Serves one client protocol from a module above this one. `Clients` owns it.
 package protocol ProtocolServer: AnyObject {

@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 extension RedisFault {
     /// The error as a procedure's reply.

@@ -1,8 +1,10 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// A client that speaks the JSON protocol.
 final class JSONConversation: Conversation {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Parses requests ahead of their execution, so that their memory can be prefetched, as in `LookAhead`.
 struct JSONLookAhead {

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Estimates which keys this node's clients use most, from a random sample of their requests. It exists only while somebody asks.
 ///

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// The kind of a request, as a label for latency metrics.
 enum RequestClass: String, CaseIterable {

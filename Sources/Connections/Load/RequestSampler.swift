@@ -3,6 +3,7 @@ import TorcInterface
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Times a sample of the requests, at no cost to the others.
 ///

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// Answers clients' requests about the node and its ring. Each token is answered once, at once or in a later turn.

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
 import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// The ring as this node knows it.
@@ -67,6 +69,7 @@ package protocol RingView: AnyObject {
     /// In milliseconds.
     func averageTTL(of database: Database) -> UInt64
     var slotOfEachShard: [Slot] { get }
+    func shard(of slot: Slot) -> ShardID
     var crossSlotCounts: CrossSlotCounts { get }
     var scriptTimeLimit: Duration { get }
     var runningScripts: [(procedure: Procedure, time: Duration)] { get }

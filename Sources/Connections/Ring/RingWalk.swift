@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Iterates over the ring's keys in slot order, querying several slots at a time.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Sends the queries of a `RingWalk`.
 package protocol SlotAsker: AnyObject {

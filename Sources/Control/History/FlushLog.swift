@@ -1,6 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
-import TorcModel
+import TorcRequests
 
 /// The latest FLUSHDB, FLUSHALL and SWAPDB commands of all clients. They have a record of their own, so that a test suite that
 /// flushes all day does not push the ring's changes out of its history.

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
 import TorcMembership
 import TorcModel
+import TorcRequests
 
 /// Reads and writes the ring's history (`RingHistory`). The leader of its slot records how nodes come and go; any node records an
 /// operator's changes. The ring's settings are the state that the history ends in.

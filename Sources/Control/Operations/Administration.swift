@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcInterface
 import TorcModel
 import TorcWire

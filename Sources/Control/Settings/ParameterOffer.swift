@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcBase
-import TorcModel
 
 /// Parameters from a node's flags and configuration file.
 ///

@@ -1,7 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
-import TorcModel
 import TorcMembership
+import TorcModel
 
 /// This node's copy of the settings that all nodes share (`RingSettings`), and how they spread.
 ///

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcInterface
 import TorcMembership
 import TorcModel

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Asks several nodes at once, this one included, and gathers the answers that arrive in time.

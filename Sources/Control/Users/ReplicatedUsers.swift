@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// This node's copy of the ring's users (`RingUsers`), and the protocol that changes and spreads them.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A client's command that takes more than one request: it blocks, or its reply comes in pieces.
 final class Continuation {

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 /// Drives the commands that take more than one request.
 ///

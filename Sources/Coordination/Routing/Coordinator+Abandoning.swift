@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Invariant: a write whose client has given up is not sent or tried again, and is withdrawn from a leader that has it. That
@@ -12,7 +13,7 @@ extension Coordinator {
         let numbers: [UInt64] = inFlight.numbers { request in
             guard request.onEnd != nil else { return request.isWrite && isAbandoned(request.token) }
             guard case .crossSlot(.bundle(.prepare(let part, _, _))) = request.operation else { return false }
-            return attempts.contains(part.owner.request)
+            return attempts.contains(part.attempt)
         }
         withdraw(numbers)
         // A procedure may have popped an element, which has to be given back. So its outcome is still asked for.

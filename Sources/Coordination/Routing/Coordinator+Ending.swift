@@ -1,6 +1,7 @@
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 /// Ends requests, and says why when one could not be served in time.
 extension Coordinator {

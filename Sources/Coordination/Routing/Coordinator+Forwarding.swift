@@ -1,5 +1,6 @@
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Forwards requests. Plain ones are batched into one message for each node and turn. Retries and complex requests get a message each.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// A node that is cut off answers at once, so that its clients have time to try another node.
 extension Coordinator {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Keeps the invariant of `ReadLines`.

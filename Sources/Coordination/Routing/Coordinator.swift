@@ -2,6 +2,7 @@ import TorcBase
 import TorcInterface
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 import TorcWire
 
@@ -44,7 +45,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
     package let provisional: HeldResponses
     let continuations: Continuations
     package let crossSlot: CrossSlotTransactions
-    let lockRecovery: LockRecovery
+    let storedCommits: StoredCommitRecovery
     let bundles: BundleScheduler
     let voteRecovery: VoteRecovery
     /// The request timeout, in microseconds.
@@ -81,10 +82,10 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
         provisional = HeldResponses(replicator)
         continuations = Continuations(service)
         crossSlot = CrossSlotTransactions(service)
-        lockRecovery = LockRecovery(service)
+        storedCommits = StoredCommitRecovery(service)
         bundles = BundleScheduler(service)
         voteRecovery = VoteRecovery(service)
-        for part in [continuations, crossSlot, lockRecovery, bundles, voteRecovery] { part.attach(to: self) }
+        for part in [continuations, crossSlot, storedCommits, bundles, voteRecovery] { part.attach(to: self) }
         service.responder.coordinator = self
     }
 
@@ -323,6 +324,7 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             guard request.target == node else { return }
             request.deadline = max(request.deadline, nextDeadline)
             if let fetch = request.operation.fetch { crossSlot.onToldToWait(fetch.owner) }
+            if case .crossSlot(.bundle(.run(let part, _))) = request.operation { crossSlot.onToldToWait(part.owner) }
             if request.onEnd == nil { onToldToWait(request.token) }
             inFlight.setAside(number)
         }

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A bare SET of a client of this node, which leads the slot and has entered it in the log.
 struct EnteredRequest {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Long replies that have been received, so that their stored copies can be deleted.
 struct FetchedReplies {

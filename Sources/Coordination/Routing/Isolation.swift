@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// The state of a node that is cut off: too few members are in its reach for it to serve clients, or it belongs to another ring.
 package struct Isolation: Equatable, Sendable {

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// A client's request that its coordinator has not answered.

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 extension UnsafeBufferPointer<RequestView> {
     /// Calls `body` with a buffer of the matching requests, if there are any.

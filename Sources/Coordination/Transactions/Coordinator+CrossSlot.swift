@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 extension Coordinator {
     /// True for a procedure or batch that names keys of several slots or databases.
@@ -30,7 +31,6 @@ extension Coordinator {
         runOwnWrites()
         let complete: (Outcome) -> Void = { [unowned self] in replies.complete(token, with: $0, servedBy: replicator.me.node) }
         guard hasRoom, isolation == nil else { return complete(.refused(.otherSlot)) }
-        bundles.submit(bundle, token: token, mayShare: mayShare, onOutcome: complete)
+        bundles.submit(bundle, token: token, .quorum, mayShare: mayShare, onOutcome: complete)
     }
-
 }

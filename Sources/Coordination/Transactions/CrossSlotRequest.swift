@@ -1,5 +1,6 @@
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 /// A client's procedure or batch on keys of several slots or databases.
 struct CrossSlotRequest {
@@ -15,12 +16,9 @@ struct CrossSlotRequest {
 
     var procedure: Procedure? { if case .procedure(let procedure) = operation { procedure } else { nil } }
 
-    /// False if it needs a home that decides, as a client's id and the level `all` do.
-    var mayVote: Bool { name == nil && consistency != .all }
-
     /// True if the request may be committed together with other clients' requests.
     var mayShare: Bool {
-        guard let procedure, mayVote, !procedure.commitsAlone else { return false }
+        guard let procedure, name == nil, consistency != .all, !procedure.commitsAlone else { return false }
         // A script's source does not count: it stays on this node, and job queues use long scripts.
         let watchedBytes: Int = procedure.expectations.reduce(0) { $0 + $1.key.count }
         return procedure.commands.reduce(watchedBytes) { $0 + $1.size } <= Self.sharedBytesMax

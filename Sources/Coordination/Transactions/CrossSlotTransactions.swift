@@ -2,6 +2,7 @@ import TorcBase
 import TorcInterface
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 
 /// Starts and tracks the cross-slot transactions and cuts that this node coordinates.
@@ -58,21 +59,31 @@ package final class CrossSlotTransactions: CoordinatorPart {
             return conclude(request, with: .unavailable("the leader of slot \(slot) went away"))
         }
         guard coordinator.hasRoom else { return conclude(request, with: .busy(coordinator.lackOfRoom)) }
-        if request.mayVote, let procedure = request.procedure, let scope = service.runState.runner?.flushScope(of: procedure) {
+        if request.name == nil, let procedure = request.procedure, let scope = service.runState.runner?.flushScope(of: procedure)
+        {
             return RingFlush(request, scope, at: coordinator).attempt()
         }
         guard let bundle = bundle(of: request) else { return beginFetching(request) }
-        coordinator.bundles.submit(bundle, token: token, mayShare: request.procedure?.commitsAlone != true) {
+        coordinator.bundles.submit(bundle, token: token, consistency, mayShare: request.procedure?.commitsAlone != true) {
             [unowned self] outcome in
             if outcome == .refused(.otherSlot) { beginFetching(request) } else { conclude(request, with: outcome) }
         }
     }
 
-    /// Nil unless the request's commands can run at their leaders.
+    /// Nil unless the request's commands can run at their leaders. A `KeptAnswer` has to be known before the last vote is sent.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard let procedure = request.procedure, service.layout.maySplit, request.mayVote, !procedure.reportsReads,
-            let bundle = service.runState.runner?.bundle(of: procedure)
+        guard let procedure = request.procedure, service.layout.maySplit, request.name == nil, !procedure.reportsReads,
+            // A client that skips its own invalidations has to learn every slot that it has changed.
+            !procedure.commitsAlone || procedure.scripts.isEmpty,
+            let bundle = service.runState.runner?.bundle(
+                of: procedure, shards: procedure.commitsAlone ? nil : replicator.shard(of:))
         else { return nil }
+        // Only the general route groups transactions with WATCH, and those that hold locks need that.
+        if !bundle.watches.isEmpty,
+            isHot(request) || Set((bundle.slots + bundle.watches.map(\.slot)).map(replicator.shard(of:))).count > 1
+        {
+            return nil
+        }
         // A script whose keys share a slot is here because it has reached beyond that.
         return bundle.spansSlots && bundle.slots[0] == request.slot ? bundle : nil
     }
@@ -158,7 +169,7 @@ package final class CrossSlotTransactions: CoordinatorPart {
     func onTick() {
         cuts.removeAll(where: \.isOver)
         for cut in cuts { cut.onTick() }
-        coordinator.lockRecovery.onTick()
+        coordinator.storedCommits.onTick()
         coordinator.bundles.onTick()
         coordinator.voteRecovery.onTick()
         drivers.removeAll(where: \.isOver)

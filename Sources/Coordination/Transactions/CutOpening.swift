@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Opens the `Cut` of a backup, so that it is one moment in all shards (docs/design/backup.md#one-moment).
 ///

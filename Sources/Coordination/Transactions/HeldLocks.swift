@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// The reservations that one attempt of a transaction holds.
 ///
@@ -10,7 +11,6 @@ final class HeldLocks {
         let ticket: Version
         /// True if the transaction has listed or counted the slot's keys.
         var isSurveyed: Bool = false
-        var mayBePrepared: Bool = false
     }
 
     private unowned let coordinator: Coordinator
@@ -19,8 +19,6 @@ final class HeldLocks {
     var spans: [SlotLock.ID] = []
     /// The log position of each slot, as of its latest step.
     var positions: [Slot: Version] = [:]
-    /// The slot that decides a two-phase commit.
-    var home: Slot?
 
     init(at coordinator: Coordinator) { self.coordinator = coordinator }
 
@@ -40,31 +38,33 @@ final class HeldLocks {
         return earlier.map { $0.ticket == answer.ticket } ?? true
     }
 
-    /// One step reaches all reservations at a node.
-    func renew(for owner: TransactionID, isLong: Bool) {
-        var leaders: Set<NodeID?> = []
-        for slot in slots.keys.sorted() + spans.map(\.slot)
-        where leaders.insert(coordinator.replicator.replica(slot).primary?.node).inserted {
-            coordinator.ask(.crossSlot(.renew(owner, isLong: isLong)), of: [], in: slot) { _ in }
-        }
-        if let home, let lock = slots[home], lock.mayBePrepared {
-            coordinator.ask(.lock(.ask(lock.ticket, isDriver: true)), of: [], in: home) { _ in }
-        }
+    var heldSlots: [Slot] { slots.keys.sorted() + spans.map(\.slot) }
+
+    func forget(_ lock: SlotLock.ID) {
+        if slots[lock.slot]?.ticket == lock.version { slots[lock.slot] = nil } else { spans.removeAll { $0 == lock } }
     }
 
-    /// - Precondition: no lock that is still here has been decided.
     func releaseAll() {
         let steps: StepSender = StepSender(coordinator)
         for span in exchange(&spans, with: []) { steps.add(.crossSlot(.release(span.version)), to: span.slot) }
         for (slot, lock) in exchange(&slots, with: [:]).sorted(by: { $0.key > $1.key }) {
-            steps.add(lock.mayBePrepared ? .lock(.abort(lock.ticket)) : .crossSlot(.release(lock.ticket)), to: slot)
+            steps.add(.crossSlot(.release(lock.ticket)), to: slot)
         }
         steps.run {}
     }
 }
 
-extension Replicator {
+extension Coordinator {
+    /// Keeps the transaction's reservations and votes in these slots alive. One step reaches all of them at a node.
+    func renew(_ owner: TransactionID, in slots: [Slot], isLong: Bool) {
+        var leaders: Set<NodeID?> = []
+        for slot in slots where leaders.insert(replicator.replica(slot).primary?.node).inserted {
+            ask(.crossSlot(.renew(owner, isLong: isLong)), of: [], in: slot) { _ in }
+        }
+    }
+}
 
+extension Replicator {
     /// Where to send the fetches that reach all slots with these indices: one for each shard.
     func cover(of indices: Range<Int>) -> [(slot: Slot, span: SlotFetch.Span?)] {
         if indices.count == 1, let only = Slot(indices.lowerBound) { return [(only, nil)] }

@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Computes one attempt of a cross-slot transaction, without I/O. Its operations run from their start on what has been fetched, again
 /// and again, until a run misses nothing. If the guesses find too little, the last run waits for each entry instead.
@@ -13,6 +15,8 @@ package final class CrossSlotRun {
         package var effects: [Slot: [SlotEffects]] = [:]
         /// The keyspace events of all slots, in their order.
         package var events: [NameEvent] = []
+        /// The transaction comes after every `Cut` up to this number.
+        package var cut: UInt64 = 0
         /// The answers and the effects hold only if these slots, and all that were surveyed, have stayed reserved.
         package let readSlots: Set<Slot>
         /// Of each collection some pages that were used. The next transaction on its key is likely to need them too.
@@ -144,7 +148,7 @@ package final class CrossSlotRun {
         let effects: [Slot: [SlotEffects]] = splitter.split()
         return .ready(
             Plan(
-                answers: answers, effects: effects, events: view.draft.events ?? [], readSlots: view.readSlots,
+                answers: answers, effects: effects, events: view.draft.events ?? [], cut: fetched.cut, readSlots: view.readSlots,
                 hotPages: splitter.hotPages))
     }
 

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Lists, counts and draws keys for a cross-slot transaction: those that the slots had when they were locked, as the run has changed
 /// them so far. A guess finds no keys in the slots that it lacks, so a script's loop over them ends.

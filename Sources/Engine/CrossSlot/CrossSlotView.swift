@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// The ring as one run of a cross-slot transaction sees it: like a shard of all slots. An entry that has not been fetched reads as missing,
 /// and is noted. The run then goes on as a *guess*, only to find out what else it needs. A run on a thread can wait for the entry instead.

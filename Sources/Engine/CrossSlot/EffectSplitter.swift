@@ -1,13 +1,12 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Turns the draft of a cross-slot transaction into the effects of each slot.
 ///
 /// Invariant: pages change only together with a head that owns them. Those that have lost their head are left as they were, and their
 /// leader makes them garbage.
 struct EffectSplitter {
-    /// Larger effects are staged, so that a lock stays below `Limits.largeValueBytes`.
-    private static let intentBytesMax: Int = 48 << 10
     private static let hotPagesMax: Int = 12
 
     private let view: CrossSlotView
@@ -40,14 +39,10 @@ struct EffectSplitter {
 
     mutating func split() -> [Slot: [SlotEffects]] {
         for key in keys { add(key: key) }
-        for event in draft.events ?? [] {
-            if let slot = event.slot { effects[slot]?.events.append(NameEvent(kind: event.kind, name: event.name)) }
-        }
         var pieces: [Slot: [SlotEffects]] = [:]
         for (slot, var whole) in effects {
             whole.needsRoom = view.needsRoom || growth[slot] ?? 0 > 0
-            if effects.count > 1 { whole.cut = fetched.cut }
-            let fits: Bool = whole.changes.count <= changesMax && whole.bytes <= Self.intentBytesMax
+            let fits: Bool = whole.changes.count <= changesMax && whole.bytes <= Limits.piecePayloadMax
             pieces[slot] = fits ? [whole] : staged(whole, in: slot)
         }
         return pieces
@@ -88,9 +83,8 @@ struct EffectSplitter {
         local.noteGarbage()
 
         var empty: SlotEffects = SlotEffects()
-        (empty.isStaged, empty.needsRoom, empty.cut) = (true, whole.needsRoom, whole.cut)
+        (empty.isStaged, empty.needsRoom) = (true, whole.needsRoom)
         var (pieces, bytes): ([SlotEffects], Int) = ([empty], 0)
-        pieces[0].events = whole.events
         local.forEachChanged { entry in
             let change: LogEntry.KeyedChange = LogEntry.KeyedChange(
                 key: Array(entry.name), change: local.change(of: entry).change)

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What a cross-slot transaction has fetched from its reserved slots.
 ///

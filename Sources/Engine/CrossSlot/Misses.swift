@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What a run of a cross-slot transaction has found that it lacks.
 package struct Misses {
@@ -20,6 +21,12 @@ package struct Misses {
     var count: Int { slots.values.reduce(surveys.count) { $0 + max($1.names.count, 1) } }
 
     mutating func add(_ survey: Survey) { if known.insert(survey).inserted { surveys.append(survey) } }
+
+    /// Whether fetching these may lock keys in one of those slots. A span also holds slots outside its range.
+    package func concern(_ others: SlotSet) -> Bool {
+        slots.contains { others.contains($0.key) && !$0.value.names.isEmpty }
+            || surveys.contains { $0.indices.count > 1 || Slot($0.indices.lowerBound).map(others.contains) == true }
+    }
 }
 
 extension Slot {

@@ -23,8 +23,10 @@ package final class Draft {
     private let read: (DraftEntry, Draft) -> Void
     /// The slot that routed the request.
     package private(set) var slot = Slot(key: [])
-    /// True if the shard is the whole ring, and in a cross-slot transaction. Otherwise commands may use only `slot`.
+    /// True if the shard is the whole ring, and in a cross-slot transaction. Commands may then use whole databases.
     package private(set) var spansRing: Bool = false
+    /// True if commands may use the keys of all `slots`, and not only those of `slot`.
+    private var spansShard: Bool = false
     private var slots: SlotSet = SlotSet()
     package private(set) var version = Version.zero
     /// It stands still.
@@ -88,13 +90,18 @@ package final class Draft {
         events = notesEvents ? [] : nil
         (idVersion, spansRing, scope, isGuess, mayHaveQuietChanges) = (version, false, .slot, false, false)
         (patchBytesMin, hasBases, plainStringBytesMax, hasRemovedOwn) = (.max, false, .max, false)
-        (removedExpiry, isVoid) = (nil, false)
+        (removedExpiry, isVoid, spansShard) = (nil, false, false)
         seed = version.rawValue &* 0x9E37_79B9_7F4A_7C15 ^ now.milliseconds
         makePlaces(Self.placesMin)
     }
 
     /// Names the slots of its shard. Call this right after `begin`.
-    package func setSlots(_ slots: SlotSet, spansRing: Bool) { (self.slots, self.spansRing) = (slots, spansRing) }
+    package func setSlots(_ slots: SlotSet, spansRing: Bool) {
+        (self.slots, self.spansRing, spansShard) = (slots, spansRing, spansRing)
+    }
+
+    /// Lets commands use the keys of database 0 in all slots of the shard. The caller has to check those slots for locks afterwards.
+    package func spanShard() { spansShard = true }
 
     /// Another request goes on in the same draft.
     /// - Parameter slot: its anchor, in the same shard.
@@ -109,11 +116,11 @@ package final class Draft {
     package var shard: ShardID { ShardID(startingAt: slots.first(from: 0) ?? slot) }
 
     @inline(__always)
-    package func holds(_ other: Slot) -> Bool { other == slot || spansRing && slots.contains(other) }
+    package func holds(_ other: Slot) -> Bool { other == slot || spansShard && slots.contains(other) }
 
     /// Where a request's name lies: a key of the sharded database 0 in the slot that it hashes to, and anything else in `slot`.
     @inline(__always)
-    package func slot(of name: UnsafeRawBufferPointer) -> Slot { spansRing ? slotInRing(of: name) : slot }
+    package func slot(of name: UnsafeRawBufferPointer) -> Slot { spansShard ? slotInRing(of: name) : slot }
 
     @inline(never)
     private func slotInRing(of name: UnsafeRawBufferPointer) -> Slot {

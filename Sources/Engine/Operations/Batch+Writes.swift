@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// One write of a batch.
 extension Batch {

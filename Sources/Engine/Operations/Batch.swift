@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Carries out operations on a draft: the writes of JSON, HTTP and `TorcClient`, and of the ring's own records.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What a write requires of the entry that it finds.
 extension Write {

@@ -4,6 +4,7 @@ import TorcConsole
 import TorcFeed
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 
 /// Asks a ring's nodes for the change feed. Any node that holds a shard can serve its log, so it stays with those that answer.

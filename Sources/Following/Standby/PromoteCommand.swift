@@ -3,8 +3,8 @@ import TorcBackups
 import TorcBase
 import TorcConsole
 import TorcFeed
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 
 /// PROMOTE: lets a standby take writes.

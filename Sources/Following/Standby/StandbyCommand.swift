@@ -6,6 +6,7 @@ import TorcConsole
 import TorcFeed
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 
 /// STANDBY: keeps a ring a copy of another. The standby stores how far it has come, so this process has no state of its own.

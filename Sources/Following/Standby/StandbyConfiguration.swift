@@ -1,6 +1,6 @@
+import TorcAdmin
 import TorcBackups
 import TorcConsole
-import TorcModel
 import TorcSnapshot
 
 /// Gives a standby the users and settings of its source. What it cannot copy stops nothing, and is reported once.

@@ -1,8 +1,9 @@
+import TorcAdmin
 import TorcBackups
 import TorcBase
 import TorcConsole
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcRingAccess
 import TorcSnapshot
 

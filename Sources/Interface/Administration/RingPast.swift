@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// The ring after one change of its history, with the placement of slots at that time.

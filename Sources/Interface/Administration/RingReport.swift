@@ -1,4 +1,4 @@
-import TorcModel
+import TorcAdmin
 
 /// A structured answer to an admin operation.
 package enum RingReport: Equatable, Sendable {

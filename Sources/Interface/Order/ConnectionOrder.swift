@@ -1,6 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcModel
+import TorcRequests
 
 /// Decides for each request of a connection whether it is sent now or waits (docs/design/requests.md#pipelines). Redis and JSON
 /// connections drive it, and so do the simulator's clients.

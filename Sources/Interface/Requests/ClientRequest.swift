@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// A write that its client named itself, so that it can send it again, perhaps to another node.
 package struct ClientRequest: Equatable, Sendable {

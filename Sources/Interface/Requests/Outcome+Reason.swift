@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 extension Outcome {
     /// Why an operation on an internal record failed.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Receives the answers to clients' requests. Each token is answered once.
 package protocol Replies: AnyObject {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Runs clients' requests on keys; in a node this is the coordinator. Answers that are not immediate arrive through `Replies`.
 package protocol RequestTaker: AnyObject {

@@ -1,4 +1,5 @@
 import CTorcXXHash
+import TorcAdmin
 import TorcBase
 import TorcEngine
 import TorcModel

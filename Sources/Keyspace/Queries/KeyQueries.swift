@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
 /// Lists, counts and samples keys, for SCAN, DBSIZE, RANDOMKEY and INFO. One call reads a bounded part of the table.

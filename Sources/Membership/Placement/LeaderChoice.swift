@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// Applies `LeaderRules` to a placement, by reordering each slot's nodes.

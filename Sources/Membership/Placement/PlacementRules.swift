@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// The ring settings that affect placement.

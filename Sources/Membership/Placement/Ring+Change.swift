@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// Why a change of the ring is refused.

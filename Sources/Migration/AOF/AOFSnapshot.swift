@@ -1,9 +1,9 @@
 import TorcCommands
 import TorcConsole
-import TorcModel
 import TorcProcedures
 import TorcRDB
 import TorcRedis
+import TorcRequests
 import TorcSnapshot
 
 /// What Redis has after loading an AOF. The commands are replayed in this process, so the ring gets only finished keys, and an AOF

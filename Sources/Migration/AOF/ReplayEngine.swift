@@ -5,6 +5,7 @@ import TorcModel
 import TorcProtocol
 import TorcRDB
 import TorcRedis
+import TorcRequests
 
 /// Runs a node's command handlers in this process. The caller keeps the entries of the keys, and the engine their pages.
 ///

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcConsole
-import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcSnapshot
 
 /// What the ring has to do for one command of a replication stream (docs/design/import.md).

@@ -74,9 +74,4 @@ package struct Database: Hashable, Sendable {
     package func name(of key: [UInt8]) -> [UInt8] { slot.map { Space.database.name(of: key, in: $0) } ?? key }
 
     package func key(of name: [UInt8]) -> [UInt8] { code == 0 ? name : Array(name.dropFirst(Space.prefixBytes)) }
-
-    /// The same write, addressed by the name that its key has in the slot.
-    package func named(_ item: KeyedWrite) -> KeyedWrite {
-        KeyedWrite(key: name(of: item.key), write: item.write, isRequired: item.isRequired)
-    }
 }

@@ -2,7 +2,6 @@
 package struct NameEvent: Equatable, Sendable {
     package let kind: KeyEvent.Kind
     package let name: [UInt8]
-    /// Nil after decoding, since it is not on the wire.
     package let slot: Slot?
 
     package init(kind: KeyEvent.Kind, name: [UInt8], slot: Slot? = nil) { (self.kind, self.name, self.slot) = (kind, name, slot) }

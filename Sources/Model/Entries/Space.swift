@@ -22,9 +22,9 @@ package enum Space: UInt8, Sendable {
     case garbage = 5
     /// The slot's `SlotLock`, if it has one.
     case lock = 6
-    /// Keys that the relocation of that lock brings, behind the number of their database.
+    /// The effects that wait under that lock (`StagedEffect`).
     case staged = 7
-    /// Of relocations whose home the slot is (`SlotLock.ID.nameOfDecision`).
+    /// The decisions of two-phase commits, from data formats before 18 (`SlotLock.ID.nameOfDecision`).
     case decisions = 8
     /// The `FlushMarker` of the slot's database, if it has one.
     case flush = 10
@@ -32,7 +32,7 @@ package enum Space: UInt8, Sendable {
     case timers = 11
     /// The slot's `CutMark`, if it has one.
     case cutMark = 12
-    /// The prepared transactions that lock only their keys (`SlotLock.ID.nameOfIntent`).
+    /// The locks of such commits that hold only their keys (`SlotLock.ID.nameOfIntent`).
     case intents = 13
     /// The `Vote`s of parallel commits.
     case votes = 14
@@ -46,8 +46,11 @@ package enum Space: UInt8, Sendable {
     package static let functionsName: [UInt8] = scripts.name(of: Array("functions".utf8), in: scriptSlot)
     package static let functionsSHAName: [UInt8] = scripts.name(of: Array("functions-sha".utf8), in: scriptSlot)
 
+    /// The length of a script's SHA-1 in hexadecimal digits.
+    package static let scriptNameBytes: Int = 40
+
     /// Whether a name in `scripts` is that of a script's text.
-    package static func isScript(_ name: some Collection<UInt8>) -> Bool { name.count == prefixBytes + Script.shaBytes }
+    package static func isScript(_ name: some Collection<UInt8>) -> Bool { name.count == prefixBytes + scriptNameBytes }
 
     /// The byte between the braces. 0xFF hashes to slot 7920.
     @inline(__always)

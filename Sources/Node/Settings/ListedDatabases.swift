@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcFlags
-import TorcModel
 
 /// The tables under `[[databases]]` in a file of settings. They stand for items of `-ring-settings`.
 struct ListedDatabases {

@@ -1,5 +1,5 @@
 import CTorcLua
-import TorcModel
+import TorcRequests
 
 /// A text in Lua, and the functions that it registers.
 package struct FunctionLibrary {

@@ -1,7 +1,7 @@
 import TorcCommands
-import TorcModel
 import TorcRDB
 import TorcRedis
+import TorcRequests
 
 /// All libraries of a ring at one time. A change makes a new set.
 ///

@@ -3,6 +3,7 @@ import Synchronization
 import TorcBase
 import TorcEngine
 import TorcModel
+import TorcRequests
 
 /// A node's interpreters for functions. Each library has its own, which holds the library's variables.
 ///

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcModel
 
 /// The HTTP routes of admin operations (docs/reference/admin-api.md).

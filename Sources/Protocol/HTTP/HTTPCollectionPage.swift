@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// `GET /collections/KEY`: some elements of a collection of any type, and where to go on.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// `POST /command`: the body is a command of Redis, as a JSON array of its words.
 package struct HTTPCommandRequest: Equatable, Sendable {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 extension HTTPKeyRequest {
     /// The same, where nothing but the value was asked for.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A request that is about one key, and the form of its answer.
 package struct HTTPKeyRequest: Equatable, Sendable {

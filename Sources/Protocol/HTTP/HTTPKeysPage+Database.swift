@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// A database of one slot has its keys in order: those of a prefix lie together, and a page is one question.
 extension HTTPKeysPage {

@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What is asked of a node, and of its ring.
 package enum HTTPNodeRequest: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// How collections with pages come into a ring from outside (docs/design/backup.md): ids are reserved, pages written under them, then the heads.
 ///

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What `If-Match` and `If-None-Match` demand of a key before a write (RFC 9110, section 13.1).
 ///

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// The parameters of one request, each of which is to be asked for: what nobody asks for is a mistake of the client, and
 /// left out it could cost a value its ttl.

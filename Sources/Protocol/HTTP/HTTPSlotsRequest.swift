@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// `GET /cluster/slots/FIRST-LAST`: what is in these slots, as a row of `SlotPiece`; it may end before the last slot, where that is
 /// much. Of one slot alone, `GET /cluster/slots/N`, also what is behind a key.

@@ -1,5 +1,6 @@
+import TorcAdmin
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// What `torc standby` and `torc promote` ask of a standby ring (docs/design/feed.md#http-requests).
 package enum HTTPStandbyRequest: Equatable, Sendable {

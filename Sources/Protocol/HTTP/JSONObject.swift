@@ -1,4 +1,4 @@
-import TorcModel
+import TorcAdmin
 
 /// A JSON object that is written field by field.
 package struct JSONObject {

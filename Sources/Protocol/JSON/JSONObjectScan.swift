@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// Looks for the end of one object: brackets are counted, strings passed over. It goes over every byte once,
 /// however the bytes come in pieces, and keeps what it knows between them.

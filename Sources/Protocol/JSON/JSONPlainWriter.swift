@@ -1,6 +1,7 @@
 import CTorcProcessor
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Writes the answers to plain commands: what `JSONResponseWriter` would write, in fewer steps.
 package struct JSONPlainWriter {

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 extension JSONRequest {
     /// Appends the request as one line. A value that is not UTF-8 goes as base64.

@@ -1,4 +1,6 @@
+import TorcAdmin
 import TorcModel
+import TorcRequests
 
 /// A request of the public protocol (docs/using/json.md).
 package struct JSONRequest: Equatable, Sendable {

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// What the fields come to together.
 extension JSONRequestDraft {

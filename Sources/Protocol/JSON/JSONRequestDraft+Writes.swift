@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Fields that only writes have.
 extension JSONRequestDraft {

@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What is known of a request while its fields are read. The first thing that is wrong is kept, and reading
 /// goes on, so that the answer can carry id and key wherever they stand.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Writes the answers of the public protocol, each as one line. Fields come in one order, and those that do
 /// not apply are left out.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What JSON and HTTP make of the outcome of a procedure.
 extension Outcome {

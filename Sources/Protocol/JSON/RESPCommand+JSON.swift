@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// A command as a JSON array of its words. A number is the word that it is written as.
 extension RESPCommand {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// How a write stands in a JSON request.
 extension Write {

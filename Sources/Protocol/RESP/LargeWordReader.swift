@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// A large word of a Redis client, gathered in memory of its own from the pieces in which it comes, its digest with it; or
 /// only passed over, where it is too large.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 extension PlainCommand {
     /// As Redis clients write it.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 extension RESPReader {
     /// Takes the next commands without a copy of their messages, as long as they are PUBLISH and lie there whole.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// The commands of one Redis client, in order, from the pieces in which its bytes come: arrays of bulk strings, and
 /// inline commands.

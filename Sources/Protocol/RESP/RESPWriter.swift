@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Writes the answers to a Redis client. What RESP2 has no form for is written as Redis does: maps as flat arrays,
 /// doubles and texts as bulk strings, booleans as numbers.

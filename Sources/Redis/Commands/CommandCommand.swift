@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// COMMAND: what commands there are.
 package enum CommandCommand {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// A command that is served: what COMMAND says of it, and what it does.
 package final class CommandInfo: Sendable {
@@ -92,6 +93,9 @@ package final class CommandInfo: Sendable {
 
     /// Whether it touches no slot but those of the keys that it names.
     package var keepsToItsSlot: Bool { isForSeries && kind.isData && !hasHiddenKeys }
+
+    /// True for XINFO and the like, whose key follows a subcommand.
+    var isContainerOnKeys: Bool { isContainer && kind.isData }
 
     /// With half a pair, keys cannot be told from values.
     func checkPairs(of command: RESPCommand) throws(RedisFault) {

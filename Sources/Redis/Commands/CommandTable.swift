@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Every command that is served, and why others are not.
 package enum CommandTable {

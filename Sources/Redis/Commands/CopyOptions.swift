@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// The options of COPY.
 package struct CopyOptions {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// What a FUNCTION command asks.
 package enum FunctionCommand: Equatable {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// What HELP says of a command that has others beneath it.
 package enum Help {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Commands that concern the node, or all keys of the ring.
 package enum NodeCommand: Equatable, Sendable {

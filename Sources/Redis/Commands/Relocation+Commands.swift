@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 extension Relocation {
     /// What a MOVE, COPY or SWAPDB asks for, or nil if it stays within one database. The command only has numbers, so the

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// A command that a single Redis answers about all its clients, and that a node therefore answers for the whole ring.
 package enum RingCommand: Equatable, Sendable {

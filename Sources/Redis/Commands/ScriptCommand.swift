@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// EVAL and its kin: a script, how many keys follow, these, and further words for it.
 package struct ScriptCommand: Equatable, Sendable {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// Words of a command that are keys, and what it does to them.
 package struct KeyPositions: Sendable {

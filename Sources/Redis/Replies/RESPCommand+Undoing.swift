@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 extension RESPCommand {
     /// The command that puts back what this blocking pop has answered; nil: it took nothing, or has put it elsewhere.

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Replies that the client's node writes itself.
 extension RESPWriter {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A command that needs no connection of Redis around it: what JSON, HTTP, `TorcClient` and `torc` take.
 package struct LoneCommand: Sendable {

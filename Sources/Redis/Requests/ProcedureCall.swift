@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Commands that are to be one procedure, and how its outcome makes the client's reply.
 package struct ProcedureCall: Equatable, Sendable {

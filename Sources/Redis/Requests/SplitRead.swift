@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// An MGET, EXISTS or TOUCH as one read for each slot, for a connection that asks for no common moment: one that reads from copies, or has
 /// `pipeline-order=per-key`. The outcomes of the parts come in any order.

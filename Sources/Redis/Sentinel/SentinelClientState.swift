@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What a Sentinel connection has set with CLIENT. Libraries send the same setup to sentinels as to data servers. The port has no
 /// keys, so tracking never brings an invalidation.

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// The commands of the Sentinel port.
 enum SentinelCommand: String {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Subscriptions to the events of the Sentinel port.
 extension SentinelSession {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// One connection to a node's Sentinel port, without I/O. It has no way to any key, and none to publish.
 package struct SentinelSession {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 extension LoginCall {
     /// Reads HELLO. Without its option AUTH there is no user.

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// AUTH, or HELLO with it.
 package struct LoginCall: Equatable {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The commands between MULTI and EXEC. Those that use keys run in their slot; the client's node answers the others when it writes
 /// the reply.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Commands that cannot be served for the moment. Only those that use keys are refused: a client that is refused SELECT or MULTI
 /// would go on in the wrong database, or outside its transaction.

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The commands of the connection itself.
 extension RedisSession {

@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 extension RedisSession {
     /// Refuses the latest command where it is not allowed.

@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What a Redis client has said of its connection, and what the next command of it asks. Pure: it is told commands and
 /// returns what is to be done.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// A transaction while its commands are being queued.
 package struct TransactionQueue: Equatable {

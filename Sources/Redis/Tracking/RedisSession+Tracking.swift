@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 extension RedisSession {
     /// Whether every command has to go through `take`: to be tracked, to be sent to the leader, or to get a log entry of its own.

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What a connection has asked for with CLIENT TRACKING and CLIENT CACHING.
 package struct TrackingMode: Equatable, Sendable {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// What rules look at in a command, worked out once from its page.
 final class CommandNeeds: Sendable {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// The databases that a selector allows, as in Valkey 9.1: `alldbs`, `resetdbs` or `db=1,2`. Each rule replaces the previous one.
 struct DatabaseRules: Sendable {

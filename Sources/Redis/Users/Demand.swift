@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// A right that a request of JSON or HTTP needs. Rules know commands of Redis only, so it is that to the command of the same meaning.
 ///

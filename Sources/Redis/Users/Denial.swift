@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// Why a client may not do something, and the words that Redis has for that in each place.
 package struct Denial: Error, Equatable, Sendable {

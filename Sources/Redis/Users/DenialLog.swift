@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// ACL LOG: what a node has denied lately, the latest first. What is denied again within a minute is counted.
 package struct DenialLog {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What a connection may do. Where it may do everything it has none of these, and nothing is looked at.
 package final class Rights: Sendable {

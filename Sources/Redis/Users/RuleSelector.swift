@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Commands, keys, channels and databases that are allowed together. A command has to be allowed whole by one selector of its user.
 struct RuleSelector: Sendable {

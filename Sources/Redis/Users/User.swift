@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// One of Redis's access lists: how he logs in, and what he may do. A new one is off and may do nothing.
 package struct User: Sendable {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The subcommands of ACL that only look.
 extension UserBook {

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// All users of a ring.
 ///

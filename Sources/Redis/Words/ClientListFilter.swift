@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// Which connections CLIENT LIST asks for.
 package struct ClientListFilter {

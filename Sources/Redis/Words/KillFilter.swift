@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// Whom CLIENT KILL means: all that it says must fit.
 package struct KillFilter: Equatable, Sendable {

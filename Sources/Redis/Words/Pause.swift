@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// CLIENT PAUSE: which commands wait, and for how long.
 package struct Pause: Equatable, Sendable {

@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// The words for a command that the ring could not serve. Client libraries decide by the first word whether to resend.
 ///

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// An error as a Redis client is told it: one line with its prefix, in Redis's wording where Redis has one.
 package struct RedisFault: Error, Equatable, Sendable {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Where a SCAN goes on, as a number that clients carry: the slot in its lower 14 bits, above them the mark of the last key
 /// that was seen in it; 0 stands for the beginning, and for the end.

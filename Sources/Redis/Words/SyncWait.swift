@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// The arguments of WAITAOF.
 package struct SyncWait: Equatable, Sendable {

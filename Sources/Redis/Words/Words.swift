@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What words of commands say.
 extension UnsafeRawBufferPointer {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The local subscribers of one topic, or the monitors, and the messages buffered for them. A message is encoded once for each
 /// RESP version in use.

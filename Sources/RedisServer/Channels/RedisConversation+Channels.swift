@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Publishing and subscribing.
 extension RedisConversation {

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// A transaction's outcome that has come before the answers to earlier commands.
 struct HeldOutcome {

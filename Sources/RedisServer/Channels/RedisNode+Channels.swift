@@ -2,6 +2,7 @@ import TorcCoordination
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// PUBLISH, SPUBLISH, PUBSUB, and the events of keys.
 ///

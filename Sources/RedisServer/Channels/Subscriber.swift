@@ -2,6 +2,7 @@ import TorcBase
 import TorcConnections
 import TorcCoordination
 import TorcModel
+import TorcRequests
 
 /// A Redis client that receives pushes: pub/sub messages or MONITOR lines. Its conversation releases it when the connection
 /// closes.

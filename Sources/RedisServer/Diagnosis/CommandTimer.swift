@@ -1,7 +1,7 @@
 import TorcBase
 import TorcConnections
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Times one connection's commands for SLOWLOG, LATENCY and INFO. Plain GETs and SETs are sampled instead (`RequestSampler`).
 ///

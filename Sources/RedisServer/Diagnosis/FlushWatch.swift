@@ -2,6 +2,7 @@ import TorcConnections
 import TorcModel
 import TorcProcedures
 import TorcRedis
+import TorcRequests
 
 /// Reports each FLUSHDB, FLUSHALL and SWAPDB. The reported time lies before the command takes effect, so an archive can go back to it.
 ///

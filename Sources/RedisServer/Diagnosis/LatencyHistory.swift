@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The latency spikes of one kind of event, for LATENCY. The worst sample of each second is kept.
 struct LatencyHistory {

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Formats a command for other clients, with passwords redacted.
 extension RESPCommand {

@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// LATENCY HISTOGRAM and the section `latencystats` of INFO, both about this node's clients.
 extension RedisNode {

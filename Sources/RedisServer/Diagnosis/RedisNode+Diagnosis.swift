@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// This node's part of SLOWLOG, LATENCY and MONITOR.
 extension RedisNode {

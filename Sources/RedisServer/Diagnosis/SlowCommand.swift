@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// An entry of a node's slow log, for the dashboard.
 package struct SlowCommand: Equatable {

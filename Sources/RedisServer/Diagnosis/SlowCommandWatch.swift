@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Times commands that are answered while they are handed over.
 ///

@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// The latest commands that took long: SLOWLOG.
 struct SlowLog: ~Copyable {

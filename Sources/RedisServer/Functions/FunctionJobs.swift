@@ -2,6 +2,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// The jobs of FUNCTION and FCALL on a Redis connection.
 enum FunctionJobs {

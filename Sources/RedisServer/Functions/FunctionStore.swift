@@ -1,6 +1,7 @@
 import TorcModel
 import TorcProcedures
 import TorcRedis
+import TorcRequests
 
 /// Reads and changes the ring's libraries. They are two entries in the scripts' slot, which one batch writes.
 ///

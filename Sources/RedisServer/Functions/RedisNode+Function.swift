@@ -2,6 +2,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// FUNCTION, for clients of any protocol.

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Asks each shard which of its slots are empty, so that a job on a sparse database costs by its keys and not by the slots.
 enum EmptySlots {

@@ -1,6 +1,7 @@
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import TorcServing
 import TorcUV
 

@@ -2,6 +2,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// One call of SCAN. It finds the cursor's position, and walks on from there.
 final class ScanJob: RedisJob {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// SCRIPT FLUSH: deletes the stored scripts page by page, and then empties the nodes' caches. Until then a node could fill its own from
 /// the ring again.

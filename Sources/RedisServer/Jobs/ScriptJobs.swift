@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// SCRIPT LOAD: the ring stores the text like a key.

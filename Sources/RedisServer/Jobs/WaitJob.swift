@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// WAIT: counts the followers that have the connection's last write on disk, or all followers if it has written nothing. It polls

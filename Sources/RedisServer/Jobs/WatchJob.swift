@@ -1,5 +1,6 @@
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// WATCH: reads the current versions of the keys.
 final class WatchJob: RedisJob {

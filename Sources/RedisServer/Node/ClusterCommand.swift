@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// CLUSTER: the table of slots in the forms that clients of Redis Cluster read.
 struct ClusterCommand {

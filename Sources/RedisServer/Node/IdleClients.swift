@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcConnections
-import TorcModel
 import TorcUV
 
 /// The settings `timeout` and `tcp-keepalive`, which end Redis connections that are no longer used. A timer checks all connections

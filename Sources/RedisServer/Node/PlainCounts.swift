@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// Counts one batch of GETs and SETs on the fast path.
 struct PlainCounts {

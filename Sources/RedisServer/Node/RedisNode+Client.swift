@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// CLIENT.
 extension RedisNode {

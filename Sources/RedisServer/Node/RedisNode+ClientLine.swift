@@ -2,6 +2,7 @@ import TorcBase
 import TorcConnections
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// A connection's line in CLIENT LIST and CLIENT INFO. It has all fields of Redis 7.2 in their order, since libraries rely on
 /// them, and then Torc's own. Fields that do not apply have Redis's empty value.

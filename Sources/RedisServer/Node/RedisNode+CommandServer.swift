@@ -3,6 +3,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 extension RedisNode: CommandServer {
     package var requestCount: UInt64 { counters.total }

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// CONFIG: settings under Redis's names where it has them, and Torc's own.

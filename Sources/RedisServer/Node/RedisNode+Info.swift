@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// INFO: the sections and fields of Redis 7.2, which dashboards and exporters read, and a section for Torc. It describes this

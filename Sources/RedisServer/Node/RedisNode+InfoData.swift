@@ -1,8 +1,9 @@
+import TorcAdmin
 import TorcConnections
 import TorcCoordination
 import TorcInterface
-import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// The sections of INFO about data and commands.

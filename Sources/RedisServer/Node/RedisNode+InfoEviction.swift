@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// What INFO says of `maxmemory`. These figures cover the whole ring, since the node that a client asks need not lead its database.
 extension RedisNode {

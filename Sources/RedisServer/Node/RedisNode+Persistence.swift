@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// SAVE, BGSAVE, LASTSAVE and WAITAOF. They fail on a node that cannot keep what their reply would promise.
 extension RedisNode {

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBase
 import TorcConnections
 import TorcCoordination
@@ -6,6 +7,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcServing
 import TorcUV
 

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Sends the commands that a connection has waiting as one bundle, in a ring of several shards (docs/design/requests.md#bundles).
 ///

@@ -1,7 +1,7 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Looks ahead in a connection's input for commands and whole transactions that can go as one bundle. It consumes nothing.
 struct PipelineScan {
@@ -21,10 +21,11 @@ struct PipelineScan {
     /// Where the MULTI that has no EXEC yet began.
     private var open: (savepoint: CommandBundle.Savepoint, size: Int, placeCount: Int, firstReply: Int)?
     private unowned(unsafe) let conversation: RedisConversation
+    private let shards: CommandBundle.ShardMap?
 
     /// Nil if the input is better taken up in the usual way.
     init?(of conversation: RedisConversation, unitsMax: Int) {
-        self.conversation = conversation
+        (self.conversation, shards) = (conversation, conversation.redis.ring?.shard(of:))
         places.reserveCapacity(16)
         while unitCount < unitsMax, size < Self.bytesMax, bundle.slots.count < Self.commandsMax,
             isWorthwhile || unitCount < Self.sameSlotMax, conversation.reader.showArguments(behind: size, { add($0, $1) })
@@ -52,9 +53,8 @@ struct PipelineScan {
             transactions.append(block.firstReply..<bundle.replyCount)
             open = nil
         default:
-            guard bundle.append(arguments, resp: resp, info, script(of: arguments, info), conversation.session.version) else {
-                return false
-            }
+            let (script, version): (Script?, RESPVersion) = (script(of: arguments, info), conversation.session.version)
+            guard bundle.append(arguments, resp: resp, info, script, version, shards: shards) else { return false }
         }
         if open == nil { unitCount += 1 }
         places.append(info.place)

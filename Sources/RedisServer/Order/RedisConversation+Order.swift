@@ -3,6 +3,7 @@ import TorcInterface
 import TorcModel
 import TorcProcedures
 import TorcRedis
+import TorcRequests
 
 /// Holds back the rest of a pipeline until all before it is answered.
 final class Barrier: RedisJob {

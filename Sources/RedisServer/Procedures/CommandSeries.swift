@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// One client's commands and scripts for one slot. Pipelined commands are sent together, so they share a log entry, and a page
 /// that they all change is hashed and sent once.

@@ -2,6 +2,7 @@ import TorcBase
 import TorcModel
 import TorcProcedures
 import TorcRedis
+import TorcRequests
 
 /// Commands on several slots or databases.
 ///

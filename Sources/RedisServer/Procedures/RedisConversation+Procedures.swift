@@ -5,6 +5,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Transactions, and scripts that have not run yet.
 extension RedisConversation {

@@ -3,6 +3,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Commands of a pipeline that go to one slot together, and their replies.
 extension RedisConversation {

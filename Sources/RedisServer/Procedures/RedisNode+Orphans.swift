@@ -3,6 +3,7 @@ import TorcModel
 import TorcProcedures
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// Publishes the messages of a script or transaction even if its client has left: other clients may be waiting for a lock's
 /// release.

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcRedis
+import TorcRequests
 import TorcUV
 import TorcWire
 

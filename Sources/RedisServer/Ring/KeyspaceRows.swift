@@ -1,5 +1,6 @@
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcServing
 
 /// A node's share of INFO keyspace. Each database has a row with its number, keys, expiring keys and their average TTL.

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Passes the commands of this node's clients to the other nodes.

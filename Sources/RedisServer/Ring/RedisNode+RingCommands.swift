@@ -1,7 +1,7 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// Commands that are answered for the whole ring. Every node runs such a command for its own clients and produces rows, and the

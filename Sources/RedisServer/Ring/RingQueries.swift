@@ -1,7 +1,7 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// Waits for the other nodes in one connection's commands that are answered for the whole ring.

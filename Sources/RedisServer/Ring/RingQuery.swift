@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcWire
 
 /// A command that this node has run for its own clients, and whose reply waits for the rows of the other nodes.

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcConnections
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Where clients reach the other nodes. Ring records have only the address for nodes, so each node is asked once for each of its

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// Where clients reach a node.
 package struct ClientAddresses: Equatable {

@@ -1,6 +1,6 @@
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 import TorcUV
 
 /// Answers the commands that concern the whole Sentinel port: INFO, ACL and parts of CLIENT.

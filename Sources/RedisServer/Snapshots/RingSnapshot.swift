@@ -4,6 +4,7 @@ import TorcConsole
 import TorcModel
 import TorcProcedures
 import TorcRedis
+import TorcRequests
 import TorcSnapshot
 import TorcUV
 

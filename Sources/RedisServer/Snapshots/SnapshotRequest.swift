@@ -1,5 +1,5 @@
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// What a client has said with REPLCONF. SYNC is served only to one that wants a file and no commands after it: a Redis replica would
 /// take the snapshot and believe that it stays up to date.

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// CLIENT TRACKING, and the messages that it brings.
 extension RedisConversation {

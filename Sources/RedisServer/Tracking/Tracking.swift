@@ -3,6 +3,7 @@ import TorcConnections
 import TorcCoordination
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// Finds the clients of this node that an invalidation of the `ChangeFeed` is for (docs/design/channels.md#tracking).
 ///

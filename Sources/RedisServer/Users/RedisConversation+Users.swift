@@ -1,7 +1,7 @@
 import TorcConnections
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 extension RedisConversation {
     var user: [UInt8] { clients.connection(at: place)?.user ?? User.defaultName }

@@ -1,9 +1,9 @@
 import TorcBase
 import TorcConnections
 import TorcCrypto
-import TorcModel
 import TorcProtocol
 import TorcRedis
+import TorcRequests
 
 /// ACL.
 extension RedisNode {

@@ -13,7 +13,15 @@ struct MigrationActivity {
     private static let durationMax: Duration = .seconds(120)
 
     private var beganAt: Instant = .zero
-    private(set) var decidedAt: Instant?
+    private var decidedAt: Instant?
+
+    /// - Returns: true if the configuration is the first of such a shard in this turn.
+    mutating func note(_ configuration: Configuration, at now: Instant, isCrowded: @autoclosure () -> Bool) -> Bool {
+        // Only earlier releases founded shards of one slot.
+        guard configuration.shapeEpoch == 0, configuration.slots.count == 1, decidedAt != now, isCrowded() else { return false }
+        noteDecision(at: now)
+        return true
+    }
 
     mutating func noteDecision(at now: Instant) {
         if isQuiet(at: now) { beganAt = now }
@@ -23,18 +31,4 @@ struct MigrationActivity {
     func isOngoing(at now: Instant) -> Bool { !isQuiet(at: now) && now.since(beganAt) < Self.durationMax }
 
     private func isQuiet(at now: Instant) -> Bool { decidedAt.map { now.since($0) >= Self.quietTime } ?? true }
-}
-
-extension Replicator {
-    /// True while the thousands of shards of an upgraded ring are being reconfigured.
-    package var isMigrating: Bool { migration.isOngoing(at: now) && hasCrowdedGroups }
-
-    func noteIfMigrated(_ configuration: Configuration) {
-        // Only earlier releases founded shards of one slot.
-        guard configuration.shapeEpoch == 0, configuration.slots.count == 1, migration.decidedAt != now, hasCrowdedGroups else {
-            return
-        }
-        migration.noteDecision(at: now)
-        sizeAllowance.grant(MigrationActivity.allowance, now: now, timeout: settings.requestTimeout)
-    }
 }

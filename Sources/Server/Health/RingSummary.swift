@@ -1,5 +1,6 @@
-import TorcControl
+import TorcAdmin
 import TorcCluster
+import TorcControl
 import TorcModel
 
 /// The first line of STATUS: what has happened, what users notice, and what to do.

@@ -1,7 +1,8 @@
 import Glibc
+import TorcAdmin
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcStorage
 import TorcWire
 

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 import TorcWire
 
 /// What nodes ask each other for the dashboard. It travels as the command `INSIGHT name [payload]`.

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// A report that is made of the answers of all nodes.
 protocol InsightReport {

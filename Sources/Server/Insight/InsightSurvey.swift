@@ -2,6 +2,7 @@ import TorcBase
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcWire
 
 /// Asks all nodes for one kind of report. Clients that ask meanwhile share the round, so at most one is under way.

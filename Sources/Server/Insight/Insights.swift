@@ -1,8 +1,8 @@
 import TorcBase
 import TorcConnections
-import TorcModel
 import TorcProtocol
 import TorcRedisServer
+import TorcRequests
 import TorcWire
 
 /// Answers the dashboard's questions about load and data, for this node's HTTP clients and for its peers.

@@ -1,6 +1,7 @@
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The fields of the rows that answer an `InsightQuestion`.
 extension ReplyRow {

@@ -3,6 +3,7 @@ import TorcConnections
 import TorcModel
 import TorcProtocol
 import TorcRedisServer
+import TorcRequests
 
 /// `GET /cluster/slow-commands`: the latest entries of all nodes' slow logs.
 struct SlowCommands: InsightReport {

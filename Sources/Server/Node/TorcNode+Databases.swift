@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
 import TorcServing

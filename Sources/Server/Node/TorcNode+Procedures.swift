@@ -1,7 +1,7 @@
 import TorcCoordination
 import TorcInterface
-import TorcModel
 import TorcProcedures
+import TorcRequests
 import TorcUV
 
 extension TorcNode {

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcConnections
 import TorcControl
 import TorcCoordination
@@ -5,6 +6,7 @@ import TorcInterface
 import TorcModel
 import TorcRedis
 import TorcReplication
+import TorcRequests
 import TorcServing
 import TorcStorage
 import TorcWire
@@ -64,6 +66,7 @@ extension TorcNode: RingView {
     }
     var databasesLed: [(database: Database, counts: KeyCounts)] { ringNode.service.keyQueries.databasesLed() }
     var slotOfEachShard: [Slot] { Array(ringNode.replicator.configurations.shards.firstSlots) }
+    func shard(of slot: Slot) -> ShardID { ringNode.replicator.shard(of: slot) }
     var slotsTargeted: Int { ringNode.replicator.targets.placesHeld(by: identity.node) }
     var slotsUnsettled: Int { ringNode.replicator.census.unsettled.count }
     var expiredKeys: UInt64 { ringNode.service.expirer.expiredKeys }

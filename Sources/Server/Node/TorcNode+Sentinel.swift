@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcCluster
 import TorcModel
 import TorcRedisServer

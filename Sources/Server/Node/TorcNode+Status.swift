@@ -1,7 +1,8 @@
-import TorcControl
+import TorcAdmin
 import TorcBase
-import TorcConnections
 import TorcCluster
+import TorcConnections
+import TorcControl
 import TorcModel
 import TorcWire
 

@@ -1,4 +1,5 @@
 import Glibc
+import TorcAdmin
 import TorcBase
 import TorcCluster
 import TorcConnections

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcCluster
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// This node's copy of the `RingNote`s that STATUS and the metrics show. Neither waits for them: a node that does not hold their slot shows
 /// what it has last heard.

@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcCrypto
 import TorcModel
+import TorcRequests
 
 /// Gives a ring that has a password and no secret one of its own (docs/design/peers.md#a-secret-of-the-rings-own).
 ///

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Which requests wait for the keys that transactions hold.
@@ -33,7 +34,7 @@ extension Admission {
     }
 
     private func blocks(_ step: CrossSlotStep, in slot: Slot, _ replica: Replica) -> Bool {
-        guard case .fetch(let fetch) = step else { return backupCuts.holdsBack(step, replica) }
+        guard case .fetch(let fetch) = step else { return false }
         // The requests that have waited for a lock get it first.
         if fetch.ticket == nil,
             slotLocks.isAnyFreed || lockDrain.isUnderWay(in: replica) || keyLocks.yieldsToClaim(fetch.owner, in: slot)
@@ -56,13 +57,18 @@ extension Admission {
     private func blocks(_ step: BundleStep, awaited: Claim?, _ replica: Replica) -> Bool {
         switch step {
         case .run(let part, let isShared):
-            slotLocks.isAnyFreed || runState.isTurnLong() || lockDrain.isUnderWay(in: replica)
-                || !isShared && clearance.isStuck(replica) || keyLocks.yieldsToSpan(part.owner, replica)
-                || awaited.map { !keyLocks.wound(holdersOf: $0, for: part.owner, replica) } == true
+            !isShared && clearance.isStuck(replica) || blocksRun(of: part, awaited: awaited, replica)
+        case .read(let part): blocksRun(of: part, awaited: awaited, replica)
         case .prepare(let part, let participants, let cut):
-            !part.commands.isEmpty && (slotLocks.isAnyFreed || runState.isTurnLong())
+            part.needsRun && (slotLocks.isAnyFreed || runState.isTurnLong())
                 || participants.count > 1 && backupCuts.holdsBack(cut: cut, replica)
         case .validate, .release, .commit, .abort, .forget, .inquire: false
         }
+    }
+
+    private func blocksRun(of part: BundleStep.Part, awaited: Claim?, _ replica: Replica) -> Bool {
+        slotLocks.isAnyFreed || runState.isTurnLong() || lockDrain.isUnderWay(in: replica)
+            || keyLocks.yieldsToSpan(part.owner, replica)
+            || awaited.map { !keyLocks.wound(holdersOf: $0, for: part.owner, replica) } == true
     }
 }

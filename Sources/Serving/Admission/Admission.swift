@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// The gate in front of every shard. It decides whether work runs now, waits or goes elsewhere, always from the shard's `Obstacles`.

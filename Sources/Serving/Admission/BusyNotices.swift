@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Keeps requests alive that wait for a long command or a hot key, and answers `BUSY` once a script has taken too long for that.
@@ -127,7 +128,7 @@ package final class BusyNotices: ReplicatorAccess {
     private func isFresh(_ held: Reservation) -> Bool { now.since(held.since) < settings.requestTimeout / 2 }
 
     private func resolvesEffects(in slot: Slot) -> Bool {
-        slotLocks.lock(at: slot).map { $0.isOfLongCommand || $0.intent != nil && $0.state != .open } ?? false
+        slotLocks.lock(at: slot).map { $0.isOfLongCommand || $0.relocation == nil && $0.state != .open } ?? false
     }
 
     /// - Returns: whether the coordinator was told.

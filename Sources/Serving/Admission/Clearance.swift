@@ -2,6 +2,7 @@ import TorcBase
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Finds the `Obstacles` in a shard: its phase, its locks and its waiting requests. Requests and upkeep ask it before they run.

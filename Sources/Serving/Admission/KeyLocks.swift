@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// What some work needs to be free of key locks.
@@ -127,7 +128,7 @@ final class KeyLocks: ReplicatorAccess {
             return conflict(ofAllKeysFor: draft.slot, isWrite: isWrite, replica)
         }
         let keys: [RecordKey] = draft.entries.compactMap { entry in
-            lockTable.reservations(in: entry.slot).isEmpty || entry.database == nil
+            lockTable.reservations(in: entry.slot).isEmpty || entry.database == nil || entry.kind == .unread
                 ? nil : RecordKey(slot: entry.slot, name: Array(entry.name))
         }
         return conflict(of: Claim(scope: .keys(keys), isWrite: isWrite), replica)

@@ -41,7 +41,7 @@ struct Obstacles: OptionSet {
     static var forUpkeep: Obstacles { notWritable + sealed + storedLock + reservation + runningCommand }
     /// Trying the commands of blocked clients. That changes nothing, and a hot shard may never be without a reservation.
     static var forWaking: Obstacles { notWritable + storedLock + queuedCommand + runningCommand }
-    /// Looking for abandoned locks, and applying or removing what a decided lock holds.
+    /// Looking for `StoredCommits`, and applying or removing what a decided lock holds.
     static var forLockRecovery: Obstacles { notWritable }
     static var forUnlocking: Obstacles { notWritable + sealed + disputed }
 

@@ -91,7 +91,7 @@ package final class Parking: ReplicatorAccess {
         let isStep: Bool =
             switch item.request.operation {
             case .lock: true
-            case .crossSlot(.bundle(.prepare(let part, _, _))): part.commands.isEmpty
+            case .crossSlot(.bundle(.prepare(let part, _, _))): !part.needsRun
             case .crossSlot(let step): step.isWrite
             default: false
             }

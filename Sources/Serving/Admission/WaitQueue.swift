@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// A request that has not been admitted yet. Nothing has been done with it.

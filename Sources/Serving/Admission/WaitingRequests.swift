@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Holds the requests that cannot run yet, and knows how long they have waited. `Admission` decides when they go on.

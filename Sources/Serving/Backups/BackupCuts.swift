@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Keeps cross-slot transactions whole in backups, without making either wait for the other (docs/design/backup.md).
@@ -27,16 +28,17 @@ final class BackupCuts: ReplicatorAccess {
     private let config: ServingConfiguration
     private let lockTable: LockTable
     private let keyspace: Keyspace
+    private let slotLocks: SlotLocks
     private let reservations: Reservations
     private let writeSets: WriteSets
     private let lineages: Lineages
 
     init(
         _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
-        _ reservations: Reservations, _ writeSets: WriteSets, _ lineages: Lineages
+        _ slotLocks: SlotLocks, _ reservations: Reservations, _ writeSets: WriteSets, _ lineages: Lineages
     ) {
         (self.replicator, self.config, self.lockTable, self.keyspace) = (replicator, config, lockTable, keyspace)
-        (self.reservations, self.writeSets, self.lineages) = (reservations, writeSets, lineages)
+        (self.slotLocks, self.reservations, self.writeSets, self.lineages) = (slotLocks, reservations, writeSets, lineages)
         cuts = Cuts(now: replicator.now)
     }
 
@@ -101,20 +103,15 @@ final class BackupCuts: ReplicatorAccess {
 
     // MARK: Marks
 
-    /// Raises the mark in a transaction's step. In the ring's only shard that begins no snapshot, since the transaction is still running.
-    func raise(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
-        let forbidsSnapshot: Bool = mark.forbidsSnapshot || replica.spansRing && !has(.markAmidTransactions)
-        write(CutMark(number: mark.number, forbidsSnapshot: forbidsSnapshot), in: draft, replica)
-    }
-
     /// Every later transaction in the slot comes after the mark too, since the leader and its peers learn of its number here.
-    private func write(_ mark: CutMark, in draft: Draft, _ replica: Replica) {
+    /// - Parameter owner: the transaction whose vote raises the mark. What it has staged comes after the mark as a whole.
+    func raise(_ mark: CutMark, in draft: Draft, _ replica: Replica, for owner: TransactionID? = nil) {
         guard mark.number > 0, case let (name, slot) = (CutMark.name(in: replica.firstSlot), replica.firstSlot),
             CutMark(draft.entry(name, in: slot).bytes)?.number ?? 0 < mark.number
         else { return }
         raiseLatestCut(to: mark.number)
         // A snapshot that began here would have only a part of what those locks guard.
-        let isAmidLocks: Bool = hasUnresolvedLocks(replica) && !has(.prepareAcrossCuts)
+        let isAmidLocks: Bool = hasUnresolvedLocks(replica, besides: owner) && !has(.prepareAcrossCuts)
         var stored: CutMark = CutMark(number: mark.number, forbidsSnapshot: mark.forbidsSnapshot || isAmidLocks)
         stored.isAmidFlush = replica.isPartial && keyspace.latestFlush(of: .zero, in: slot) != nil
         lineages.put(stored, in: draft, replica)
@@ -123,26 +120,18 @@ final class BackupCuts: ReplicatorAccess {
     func latestMark(of replica: Replica) -> UInt64 { lineages.mark(of: replica)?.number ?? 0 }
 
     /// Whether some effects in the shard are prepared, staged or written ahead, and not yet applied.
-    ///
-    /// In the ring's only shard, any transaction that may write counts. It may have released a key that it read, so a later write to
-    /// that key could come before a mark that its own effects come after. With several shards, `CutOpening` rules that out.
-    func hasUnresolvedLocks(_ replica: Replica) -> Bool {
-        let countsWriters: Bool = replica.spansRing && !has(.markAmidTransactions)
-        return reservations.all(in: replica).contains { $0.isPrepared || countsWriters && !$0.isShared }
+    func hasUnresolvedLocks(_ replica: Replica, besides owner: TransactionID? = nil) -> Bool {
+        func isStaging(_ slot: Slot) -> Bool {
+            owner != nil && slotLocks.lock(at: slot).flatMap { reservations.reservation($0.id.version, in: slot) }?.owner == owner
+        }
+        return reservations.all(in: replica).contains(where: \.isPrepared)
             || lockTable.longCommands(in: replica).contains { $0.pagesWrittenAt != nil }
-            || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) }
+            || lockTable.lockedSlots(of: replica).contains { lockTable.hasStoredLock(at: $0, replica) && !isStaging($0) }
     }
 
     /// Transactions share a shard's log, and have to pass its mark in the order of their cuts. So one that would raise the
     /// mark waits for those that are prepared. Their cuts are lower, so none of them waits for it. Without an open cut, or
     /// after `markPatience`, it raises the mark anyway and forbids a snapshot.
-    func holdsBack(_ step: CrossSlotStep, _ replica: Replica) -> Bool {
-        switch step {
-        case .prepare(_, _, let effects), .decide(_, let effects, _, _): holdsBack(cut: effects.cut, replica)
-        case .fetch, .renew, .validate, .release, .markCut, .bundle: false
-        }
-    }
-
     func holdsBack(cut: UInt64, _ replica: Replica) -> Bool {
         areMarksRead && cut > 0 && cut > latestMark(of: replica) && !has(.prepareAcrossCuts)
             && reservations.all(in: replica).contains { $0.isPrepared && now.since($0.since) < Self.markPatience }
@@ -196,7 +185,7 @@ final class BackupCuts: ReplicatorAccess {
     func mark(_ replica: Replica, at cut: Cut) {
         guard cuts[cut.number]?.cut.isClosed == false, let version = replica.nextVersion else { return }
         let draft: Draft = writeSets.begin(version, in: replica.firstSlot, of: replica).draft
-        write(CutMark(number: cut.number), in: draft, replica)
+        raise(CutMark(number: cut.number), in: draft, replica)
         writeSets.propose(draft, in: replica)
     }
 
@@ -236,7 +225,7 @@ extension BackupCuts {
         let flushes: [Slot: FlushMarker] = keyspace.flushing.filter(replica.holds).reduce(into: [:]) { $0[$1] = flush(in: $1) }
         dropShard(replica, known)
         known.shards[replica.shard] = ShardSnapshot(
-            version: version, through: version, flushOfZero: keyspace.committedFlush(of: .zero, in: first), flushes: flushes)
+            at: version, flushOfZero: keyspace.committedFlush(of: .zero, in: first), flushes: flushes)
     }
 
     private func keepShard(changedBy entry: LogEntry, after previous: Version, _ replica: Replica, _ known: Cuts.Known) {

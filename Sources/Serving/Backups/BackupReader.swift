@@ -2,6 +2,7 @@ import TorcBase
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
 /// Reads a slot for a backup, one `SlotPiece` at a time.

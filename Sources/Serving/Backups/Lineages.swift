@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Keeps the `Lineage` in the cut marks of the shards that this node leads.
 ///

@@ -1,5 +1,5 @@
-import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
 extension Replicator {

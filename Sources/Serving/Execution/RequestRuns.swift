@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Serves the requests that a coordinator has gathered in one turn. Each runs straight from that buffer if it can, and is copied and
@@ -74,7 +75,7 @@ package final class RequestRuns: ReplicatorAccess {
     private func share(
         _ request: RequestView, _ address: RequestRun.Address, as id: RequestID, of run: RequestRun, from origin: Origin
     ) -> Bool {
-        if sharedWrites.isOpen, !sharedWrites.hasRoom(for: id, in: replicator.replicasBySlot[request.slot.index]) {
+        if sharedWrites.isOpen, !sharedWrites.hasRoom(for: request, as: id, in: replicator.replicasBySlot[request.slot.index]) {
             closeGroup(of: run, from: origin)
         }
         guard let replica = ledReplica(for: request, address, as: id, from: origin) else { return false }

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Carries results back to the coordinator that asked. Short answers for one node leave together at the end of the turn.

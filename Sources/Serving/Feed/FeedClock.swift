@@ -1,8 +1,8 @@
 import TorcBase
 import TorcEngine
 import TorcKeyspace
-import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Begins a new `Cut` at regular times, and marks the shards that this node leads with it. The marks are the points at which a

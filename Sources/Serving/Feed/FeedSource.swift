@@ -1,6 +1,8 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// This node's part of the change feed (docs/design/feed.md). While the ring has a follower, the node keeps the entries that it

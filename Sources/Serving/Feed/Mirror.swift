@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// What the leaders of a standby do differently: they apply the writes of its follower, and refuse all others
@@ -49,7 +50,7 @@ final class Mirror: ReplicatorAccess {
         case .batch(let items): items.allSatisfy { mayChange($0.key) } ? nil : .busy(Self.reason)
         case .procedure(let procedure): procedure.isOfReadOnlyClient ? nil : .busy(Self.reason)
         // A transaction aborts on this outcome. The steps that end one go ahead.
-        case .crossSlot(.prepare), .crossSlot(.decide), .crossSlot(.bundle(.prepare)): .full(Self.reason)
+        case .crossSlot(.stage), .crossSlot(.bundle(.prepare)): .full(Self.reason)
         case .get, .query, .lock, .crossSlot, .mirror: nil
         }
     }

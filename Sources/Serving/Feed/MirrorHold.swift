@@ -53,7 +53,9 @@ final class MirrorHold: ReplicatorAccess {
         case .get: isKey(request.key)
         case .query(.entries(let keys)), .query(.entriesSince(let keys, _)): keys.contains(where: isKey)
         case .query(.names(let space, _, _)): space != .scripts
-        case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)), .crossSlot(.fetch): true
+        case .procedure, .query(.keys), .query(.place), .query(.randomKey), .crossSlot(.bundle(.run)), .crossSlot(.bundle(.read)),
+            .crossSlot(.fetch):
+            true
         case .query, .write, .batch, .lock, .crossSlot, .mirror: false
         }
     }

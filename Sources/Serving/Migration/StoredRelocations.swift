@@ -3,11 +3,12 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Finishes a MOVE, COPY or SWAPDB whose locks were stored in a data format before 18 (docs/design/storage.md#migration).
 ///
 /// A start cannot rewrite those locks: the members of a shard are at different positions of its log, and their digests must go on
-/// agreeing. So `LockRecovery` decides them like any lock, and the leader resolves them here, one piece with each write.
+/// agreeing. So `StoredCommitRecovery` decides them, and the leader resolves them here, one piece with each write.
 ///
 /// Invariants: the lock records the progress, so the next leader can resume. Each key goes from its old value to its new one in a
 /// single write, so a read at `one` finds one or the other.

@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// One shard's side of a transaction across shards. This file has the steps that write nothing.
@@ -26,23 +27,20 @@ final class Participant: ReplicatorAccess {
     let reservations: Reservations
     private let keyLocks: KeyLocks
     let writeSets: WriteSets
-    let executor: Executor
     let backupCuts: BackupCuts
-    let lockSteps: LockSteps
     private let voter: Voter
     private let surveyor: Surveyor
 
     init(
         _ replicator: Replicator, _ lockTable: LockTable, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
         _ watchHistory: WatchHistory, _ heldReads: HeldReads, _ accesses: AccessTracker, _ memory: MemoryLimits,
-        _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets, _ executor: Executor,
-        _ backupCuts: BackupCuts, _ lockSteps: LockSteps, _ voter: Voter, _ surveyor: Surveyor
+        _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets,
+        _ backupCuts: BackupCuts, _ voter: Voter, _ surveyor: Surveyor
     ) {
         (self.replicator, self.lockTable, self.responder, self.cold) = (replicator, lockTable, responder, cold)
         (self.keyspace, self.watchHistory, self.heldReads, self.accesses) = (keyspace, watchHistory, heldReads, accesses)
         (self.memory, self.slotLocks, self.reservations, self.keyLocks) = (memory, slotLocks, reservations, keyLocks)
-        (self.writeSets, self.executor, self.backupCuts, self.lockSteps) = (writeSets, executor, backupCuts, lockSteps)
-        (self.voter, self.surveyor) = (voter, surveyor)
+        (self.writeSets, self.backupCuts, self.voter, self.surveyor) = (writeSets, backupCuts, voter, surveyor)
     }
 
     func serve(
@@ -63,7 +61,7 @@ final class Participant: ReplicatorAccess {
             }
         case .validate: if !has(.skipReadValidation) { outcome = .refused(.interrupted) }
         case .bundle(let step): return voter.serve(step, request, from: origin, replica, isAttempt: isAttempt)
-        case .prepare, .decide, .markCut: outcome = .refused(.interrupted)
+        case .stage, .markCut: outcome = .refused(.interrupted)
         }
         responder.respond(.outcome(outcome), to: request.number, at: origin)
     }

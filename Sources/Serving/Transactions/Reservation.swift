@@ -1,11 +1,12 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// What one cross-slot transaction holds in one slot: some of its keys, or all. A part of a parallel
 /// commit has one reservation for all its slots, and so has a span. It is in memory only, and costs no write.
 ///
-///     reserved ── prepare ──▶ prepared, under a `SlotLock` ── commit or abort ──▶ (gone)
-///        └── validate, release, decide; an older transaction, silence, a new leader ──▶ (gone)
+///     reserved ── prepare ──▶ prepared, with a `Vote` ── commit or abort ──▶ (gone)
+///        └── validate, release; an older transaction, silence, a new leader ──▶ (gone)
 ///
 /// Invariant: a ticket that is lost never returns. So a step that finds its ticket knows that nothing has changed of what was fetched.
 final class Reservation {
@@ -18,7 +19,7 @@ final class Reservation {
     let since: Instant
     private(set) var heardAt: Instant
     private(set) var isPrepared: Bool = false
-    /// True once its coordinator has said that the transaction has much work to do.
+    /// True once its coordinator has said that the transaction has much work to do. Its votes are then left alone while it is active.
     private(set) var isLong: Bool = false
     /// True for a span that holds its shard while a backup opens its cut.
     var isBrief: Bool = false
@@ -27,7 +28,7 @@ final class Reservation {
     private(set) var isShared: Bool = false
     /// Their hashes: keys that collide only wait for each other needlessly. Nil stands for all keys of the slot.
     private var keys: Set<UInt64>? = []
-    /// Published when the lock is committed. They are lost if the leader changes.
+    /// Published when the vote is committed. They are lost if the leader changes.
     private(set) var events: [NameEvent] = []
 
     init(

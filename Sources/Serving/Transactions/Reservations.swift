@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Grants and ends the reservations of cross-slot transactions (docs/design/cross-slot.md).
 ///
@@ -71,16 +72,16 @@ package final class Reservations: ReplicatorAccess {
         -> Reservation
     {
         let replica: Replica = replica(anchor)
+        let ticket: Version = intent.stagedUnder ?? issueTicket(in: replica)
         let held: Reservation = Reservation(
-            issueTicket(in: replica), in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
+            ticket, in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
             at: coordinator, now: now)
         if intent.flush == nil { held.lock(hashes: intent.keys, isShared: isShared) } else { held.lock(nil, isShared: false) }
         return add(held, replica)
     }
 
-    /// Locks the keys of a transaction that an earlier leader has prepared.
-    /// - Parameter names: nil for all keys of the slot.
-    func restore(_ id: SlotLock.ID, locking names: [[UInt8]]?, _ replica: Replica) {
+    /// Locks the keys of an intent (`StoredCommits`).
+    func restore(_ id: SlotLock.ID, locking names: [[UInt8]], _ replica: Replica) {
         let owner: TransactionID = TransactionID(startedAt: wallTime, request: RequestID(own: id.version))
         let held: Reservation = add(Reservation(id.version, in: id.slot, for: owner, at: me.node, now: now), replica)
         held.lock(names, isShared: false)
@@ -107,6 +108,8 @@ package final class Reservations: ReplicatorAccess {
             if lockTable.reservations(in: slot).isEmpty { slots.remove(slot) }
             slotLocks.noteUnlocked(slot, replica)
         }
+        // The effects that were staged under it are decided now.
+        slotLocks.noticeLock(in: held.slot)
         // The parts of parallel commits wait there.
         slotLocks.noteUnlocked(replica.firstSlot, replica)
     }
@@ -145,9 +148,7 @@ package final class Reservations: ReplicatorAccess {
                     held.renew(isLong: isLong, at: now)
                     renewedCount += 1
                 }
-                if !isActive(held), !held.isPrepared || held.otherSlots == nil && !slotLocks.isStored(held) {
-                    end(held, replica(slot))
-                }
+                if !isActive(held), !held.isPrepared { end(held, replica(slot)) }
             }
             if starvedSince[slot] == nil, upkeep.hasOverdueUpkeep(in: slot) { starvedSince[slot] = now }
         }

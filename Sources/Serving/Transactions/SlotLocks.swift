@@ -3,17 +3,15 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
-/// Reads, writes and watches the stored locks of transactions and long commands (docs/design/cross-slot.md).
+/// Reads the stored locks over staged effects, and schedules their resolution (docs/design/cross-slot.md#staged-effects).
 ///
 /// Invariants: from a lock's append to the commit of its removal, the leader admits only steps to its slot and does no upkeep there.
-/// The exception is a transaction's *intent*, which holds only its keys (`KeyLocks`). A corrupt lock or decision is never acted on,
-/// because the home may have committed: the slot stays locked until the record is repaired.
+/// A corrupt lock is never acted on, because it may be committed: the slot stays locked until the record is repaired.
 package final class SlotLocks: ReplicatorAccess {
-    /// Slots that may have a lock or a decision. A new leader rebuilds this state from the stored records.
-    var watch: LockWatch = LockWatch()
-    /// Slots whose lock is committed or aborted, but not resolved yet.
+    /// Slots whose lock may be due for its resolution.
     var ending: SlotSet = SlotSet()
     /// True if requests wait for a shard that has become free.
     var isAnyFreed: Bool = false
@@ -41,23 +39,20 @@ package final class SlotLocks: ReplicatorAccess {
     }
 
     /// The lock after all writes in the log. Also nil if it is corrupt (`hasCorruptEntry`).
-    /// - Parameter withChanges: whether to decode a transaction's changes. Only its commit needs them, and decoding is costly.
-    func lock(at slot: Slot, withChanges: Bool = false) -> SlotLock? {
-        lockTable.hasStoredLock(at: slot, replica(slot))
-            ? lock(named: SlotLock.name(in: slot), in: slot, withChanges: withChanges) : nil
+    func lock(at slot: Slot) -> SlotLock? {
+        lockTable.hasStoredLock(at: slot, replica(slot)) ? lock(named: SlotLock.name(in: slot), in: slot) : nil
     }
 
-    func lock(named name: [UInt8], in slot: Slot, withChanges: Bool) -> SlotLock? {
+    func lock(named name: [UInt8], in slot: Slot) -> SlotLock? {
         guard let entry = keyspace.latestEntry(name, in: slot) else { return nil }
-        return decodeLock(
-            entry, tableName: keyspace.lastPending(of: name, in: slot) == nil ? name : nil, withChanges: withChanges, in: slot)
+        return decode(entry, tableName: keyspace.lastPending(of: name, in: slot) == nil ? name : nil, in: slot)
     }
 
     /// - Parameter tableName: nil if the entry is pending.
-    func decodeLock(_ entry: Entry, tableName: [UInt8]?, withChanges: Bool, in slot: Slot) -> SlotLock? {
+    func decode(_ entry: Entry, tableName: [UInt8]?, in slot: Slot) -> SlotLock? {
         var reader: ByteReader = ByteReader(entry.value)
         let isIntact: Bool = tableName?.withUnsafeBytes { store.isCorrupt($0, in: slot) } != true
-        if isIntact, let lock = try? SlotLock(from: &reader, withChanges: withChanges), lock.id.slot == slot { return lock }
+        if isIntact, let lock = try? SlotLock(from: &reader), lock.id.slot == slot { return lock }
         if has(.abortCorruptLocks) {
             let id = SlotLock.ID(slot: slot, version: entry.version)
             return SlotLock(id, home: id)
@@ -66,38 +61,14 @@ package final class SlotLocks: ReplicatorAccess {
         return nil
     }
 
-    /// The open lock or intent with that id.
-    func openLock(_ id: SlotLock.ID, _ replica: Replica) -> SlotLock? {
-        let intent: SlotLock? =
-            id.version.isTicket ? lock(named: id.nameOfIntent, in: id.slot, withChanges: true) : nil
-        return (intent ?? lock(at: id.slot, withChanges: true)).flatMap { $0.id == id && $0.state == .open ? $0 : nil }
-    }
-
-    /// False if the write that prepared the reservation was discarded.
-    func isStored(_ held: Reservation) -> Bool {
-        let name: [UInt8] = SlotLock.ID(slot: held.slot, version: held.ticket).nameOfIntent
-        return lockTable.hasStoredLock(at: held.slot, replica(held.slot)) || keyspace.latestEntry(name, in: held.slot) != nil
-    }
-
-    /// Called for each slot once a second, and whenever a request has to wait for the slot.
-    func noticeLock(in slot: Slot) {
-        guard case let replica = replica(slot), replica.leadership != nil else { return }
-        if lockTable.hasStoredLock(at: slot, replica) || replica.tally(of: slot).spaces.decisions > 0
-            || lockTable.reservations(in: slot).contains(where: \.isPrepared)
-        {
-            watch.notice(slot)
-        }
-    }
-
-    package var hasLocks: Bool { !watch.isEmpty }
-
-    /// Has the next `findAbandoned` check every slot, since a home has ended that may have more locks here.
-    package func checkAllSoon() { watch.wakeAll() }
-
     // MARK: Resolving
 
-    /// Schedules the resolution of a lock that is committed or aborted.
-    func noteEnding(in slot: Slot) {
+    /// Has `LockResolver` look at the slot's lock, if it has one. Besides whatever may end a lock, each waiting request calls this, and
+    /// `Expirer` once a second.
+    func noticeLock(in slot: Slot) {
+        guard case let replica = replica(slot), replica.leadership != nil, lockTable.hasStoredLock(at: slot, replica) else {
+            return
+        }
         ending.insert(slot)
         nextStepAt = nextStepAt ?? now + .milliseconds(1)
     }
@@ -109,32 +80,28 @@ package final class SlotLocks: ReplicatorAccess {
         if lockDrain.isUnderWay(in: replica) { replicator.attend(replica) }
     }
 
-    func put(_ lock: SlotLock, in draft: Draft, of replica: Replica) {
-        if case .changes = lock.intent {
-            draft.put(lock.id.nameOfIntent) { $0.write(lock) }
-        } else {
-            draft.put(SlotLock.name(in: draft.slot)) { $0.write(lock) }
-            lockTable.noteLock(draft.version, at: draft.slot, replica)
-        }
-        watch.wake(draft.slot)
-    }
-
-    func recordDecision(of home: SlotLock.ID, others: [SlotLock.ID], in draft: Draft) {
-        if !others.isEmpty, !has(.forgetDecisions) { draft.put(home.nameOfDecision) { $0.write(others) } }
-    }
-
     /// Nil if the slot has no lock.
     func lockReason(in slot: Slot, _ replica: Replica) -> String? {
         if config.isStandby, mirrorHold.holds(replica) { return MirrorHold.reason }
         if replica.spansRing, !clearance.isClear(replica, .locks) { return "its database waits for a long command" }
         let lock: SlotLock? = lock(at: slot)
-        if let held = lockTable.reservations(in: slot).first, !held.isPrepared || lock == nil {
+        if let held = lockTable.reservations(in: slot).first, lock?.isOfTwoPhaseCommit != true {
             return "slot \(slot) waits for a cross-slot transaction of \(held.coordinator)"
         }
-        if let lock, !lock.isOfLongCommand {
+        if let lock, lock.isOfTwoPhaseCommit {
             return "slot \(slot) waits for a cross-slot transaction, which slot \(lock.home.slot) has to decide"
         }
+        if lock?.id.version.isTicket == true { return "slot \(slot) waits for the effects of a cross-slot transaction" }
         return lock == nil && lockTable.longCommand(at: slot) == nil ? nil : "slot \(slot) waits for a long command"
+    }
+}
+
+extension SlotLock {
+    /// The change that stores the lock.
+    var change: LogEntry.KeyedChange {
+        var writer: ByteWriter = ByteWriter()
+        writer.write(self)
+        return LogEntry.KeyedChange(key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil), slot: id.slot)
     }
 }
 

@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Carries out the walk of a fetch, behind all writes in the log. It changes and locks nothing.
 final class Surveyor: ReplicatorAccess {

@@ -1,5 +1,6 @@
 import TorcConsensus
 import TorcModel
+import TorcRequests
 import TorcTestShards
 import TorcWire
 import XCTest

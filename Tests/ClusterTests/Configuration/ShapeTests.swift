@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcDefects
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -40,7 +42,7 @@ final class ShapeTests: XCTestCase {
     private var running: [TestHost] { ring.nodes.hosts.filter(\.isRunning) }
     private var shardCounts: Set<Int> { Set(running.compactMap { $0.node?.replicator.configurations.shards.count }) }
 
-    private func transaction(_ text: String) -> TorcModel.Operation {
+    private func transaction(_ text: String) -> TorcRequests.Operation {
         guard case .procedure(var procedure) = ring.commands(text, in: .zero) else { return .get }
         procedure.spansSlots = true
         return .procedure(procedure)

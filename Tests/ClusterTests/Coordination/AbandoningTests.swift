@@ -1,6 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -23,7 +24,7 @@ final class AbandoningTests: XCTestCase {
         let key = TestNodes.keys[0]
         let leader = try XCTUnwrap(ring.first { $0.node?.replicator.replica(Slot(key: key)).leadership != nil })
         let others = ring.filter { $0 !== leader }
-        func set(_ text: String) -> TorcModel.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
+        func set(_ text: String) -> TorcRequests.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
 
         nodes.intercept = { if case .request = $0 { true } else { false } }
         let token: UInt64 = 7 << 48

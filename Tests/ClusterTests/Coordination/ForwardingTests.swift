@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -30,7 +31,7 @@ final class ForwardingTests: XCTestCase {
         (try XCTUnwrap(nodes.hosts.first(where: leads)), try XCTUnwrap(nodes.hosts.first { !leads($0) }))
     }
 
-    private enum Sent: Equatable { case together(Int), single(TorcModel.Operation) }
+    private enum Sent: Equatable { case together(Int), single(TorcRequests.Operation) }
 
     /// What `host` has sent and nobody has heard yet.
     private func requests(of host: TestHost) -> [Sent] {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -9,7 +10,7 @@ import XCTest
 
 /// What one client sends without waiting for answers, in virtual time: each request finds what those before it did.
 final class OrderTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private var nodes = TestNodes()
     private let key = TestNodes.keys[0]

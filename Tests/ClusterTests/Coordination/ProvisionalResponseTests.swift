@@ -1,5 +1,6 @@
+import TorcAdmin
 import TorcBase
-import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 

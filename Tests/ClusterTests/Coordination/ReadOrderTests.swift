@@ -1,6 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -24,7 +25,7 @@ final class ReadOrderTests: XCTestCase {
         let (lock, data) = (TestNodes.keys[0], TestNodes.keys[1])
         let leader = try XCTUnwrap(ring.first { $0.node?.replicator.replica(Slot(key: lock)).leadership != nil })
         let others = ring.filter { $0 !== leader }
-        func set(_ text: String) -> TorcModel.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
+        func set(_ text: String) -> TorcRequests.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
         _ = nodes.ask(leader, set("old"), data)
         nodes.run(for: .seconds(1))
 

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -10,7 +11,7 @@ import XCTest
 
 /// Atomic operations and retries by request id, on three whole nodes in virtual time.
 final class RetryTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private var nodes = TestNodes()
     private let key = TestNodes.keys[0]

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -120,12 +120,18 @@ final class SharedWriteTests: XCTestCase {
         XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 1)
     }
 
-    func test_setsThatShowTheirVersions_haveAnEntryEach() {
+    func test_setsThatShowTheirVersions_shareOnlyWithSetsOfOtherKeys() {
         let ring = DatabaseRing()
         for host in [ring.leader, ring.followers[0]] {
             XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring, showsVersions: true).entries, 3)
+            XCTAssertEqual(run("SET a 1; SET b 2; SET c 3", at: host, in: ring, showsVersions: true).entries, 1)
+            XCTAssertEqual(run("SET a 1; SET b 2; incr a; SET a 3", at: host, in: ring, showsVersions: true).entries, 3)
             XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: host, in: ring).entries, 1)
         }
+        #if DEFECTS
+            let broken = DatabaseRing { $0.replication.defect = .shareVersionsOfOneKey }
+            XCTAssertEqual(run("SET k 1; SET k 2; SET k 3", at: broken.leader, in: broken, showsVersions: true).entries, 1)
+        #endif
     }
 
     func test_keyspaceEvents_ofASharedEntry_areThoseOfItsWrites_inTheirOrder() {

@@ -2,6 +2,7 @@ import TorcBase
 import TorcDefects
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -17,13 +18,14 @@ final class WriteOrderTests: XCTestCase {
     private let key = TestNodes.keys[0]
     private let token: UInt64 = 7 << 48
 
-    private func set(_ text: String) -> TorcModel.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
+    private func set(_ text: String) -> TorcRequests.Operation { .set(value: Array(text.utf8), ttlMilliseconds: nil) }
 
     /// A member forwards the writes while the ring is out of memory, so that only DELs run. All responses are lost, and the memory is
     /// back before the resend.
     /// - Returns: the outcomes, and the key's value at the end.
     private func run(
-        _ writes: [TorcModel.Operation], lanes: [UInt64]? = nil, isNamed: Bool = false, losing loss: Loss, _ defect: Defect? = nil
+        _ writes: [TorcRequests.Operation], lanes: [UInt64]? = nil, isNamed: Bool = false, losing loss: Loss,
+        _ defect: Defect? = nil
     ) throws -> (outcomes: [String], value: String?) {
         let nodes = TestNodes()
         let ring = nodes.makeRing(3) { settings in

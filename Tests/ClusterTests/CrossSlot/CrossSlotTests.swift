@@ -1,5 +1,6 @@
 import TorcInterface
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -13,7 +14,7 @@ final class CrossSlotTests: XCTestCase {
     private let keys = ["{db1}a", "{db2}b"].map { Array($0.utf8) }
     private var slots: [Slot] { keys.map(Slot.init(key:)) }
 
-    private func transaction(_ text: String) -> TorcModel.Operation {
+    private func transaction(_ text: String) -> TorcRequests.Operation {
         guard case .procedure(var procedure) = ring.commands(text, in: .zero) else { return .get }
         procedure.spansSlots = true
         return .procedure(procedure)
@@ -44,25 +45,87 @@ final class CrossSlotTests: XCTestCase {
         return effects
     }
 
-    /// What a coordinator does up to the decision, which is returned.
+    /// What a coordinator does up to the last vote, which is returned. The effects of the second slot are staged.
     private func prepare() -> CrossSlotStep {
-        let (home, other) = (reserve(0), reserve(1))
-        XCTAssertEqual(ask(.prepare(other.version, home: home, setting(1)), 1)?.mayHaveWritten, true)
-        return .decide(home.version, setting(0), others: [other], reply: nil)
+        let (last, other) = (reserve(0), reserve(1))
+        var effects = setting(1)
+        effects.isStaged = true
+        XCTAssertEqual(ask(.stage(other.version, effects), 1)?.mayHaveWritten, true)
+        effects.changes = []
+        XCTAssertEqual(ask(ring.vote(effects, under: other, among: slots), 1)?.mayHaveWritten, true)
+        return ring.vote(setting(0), under: last, among: slots)
     }
 
-    func test_coordinator_thatFallsSilentBeforeTheDecision_changesNothingAndCannotDecideLater() {
-        let decision = prepare()
+    private var isNothingStaged: Bool {
+        ring.nodes.run(until: { [self] in
+            ring.nodes.hosts.filter(\.isRunning).allSatisfy { host in
+                host.store.chunk(of: slots[1], after: nil, bytesMax: 1 << 20).entries.allSatisfy {
+                    ![.lock, .staged].contains(Space(of: $0.key, in: slots[1]))
+                }
+            }
+        })
+    }
+
+    func test_coordinator_thatFallsSilentBeforeTheLastVote_changesNothingAndCannotVoteLater() {
+        let lastVote = prepare()
         let began = ring.nodes.now
         XCTAssertEqual(ring.ask(.get, key: keys[1], in: slots[1]), .notFound)
         XCTAssertLessThanOrEqual(ring.nodes.now.since(began), ReplicatorSettings().failoverAfter)
-        XCTAssertEqual(ask(decision, 0), .refused(.interrupted))
+        XCTAssertEqual(ask(lastVote, 0), .refused(.interrupted))
+        XCTAssertEqual(values, "*2 $-1 $-1")
+        XCTAssertTrue(isNothingStaged)
+    }
+
+    func test_coordinator_thatFallsSilentAfterTheLastVote_hasItsWorkEnded() {
+        XCTAssertEqual(ask(prepare(), 0)?.mayHaveWritten, true)
+        XCTAssertEqual(values, "*2 new new")
+        XCTAssertTrue(isNothingStaged)
+    }
+
+    func test_stagedEffects_whoseReservationEnds_areDiscardedAtOnce() {
+        let lock = reserve(1)
+        var effects = setting(1)
+        effects.isStaged = true
+        XCTAssertEqual(ask(.stage(lock.version, effects), 1)?.mayHaveWritten, true)
+        let began = ring.nodes.now
+        _ = ask(.release(lock.version), 1)
+        XCTAssertTrue(isNothingStaged)
+        XCTAssertLessThan(ring.nodes.now.since(began), .milliseconds(200))
+        XCTAssertEqual(ask(.stage(lock.version, effects), 1), .refused(.interrupted))
         XCTAssertEqual(values, "*2 $-1 $-1")
     }
 
-    func test_coordinator_thatFallsSilentAfterTheDecision_hasItsWorkEnded() {
+    func test_stagedEffects_thatArePendingWhenTheirReservationEnds_areDiscardedToo() throws {
+        let lock = reserve(1)
+        let leader = try XCTUnwrap(ring.nodes.hosts.first { $0.node?.replicator.replica(slots[1]).leadership != nil })
+        var effects = setting(1)
+        effects.isStaged = true
+        XCTAssertEqual(ask(.stage(lock.version, effects), 1)?.mayHaveWritten, true)
+        ring.nodes.isSilenced = { $0 !== leader }
+        ring.nodes.turn(leader) { node in
+            for step in [CrossSlotStep.stage(lock.version, effects), .release(lock.version)] {
+                node.coordinator.ask(.crossSlot(step), of: [], in: slots[1]) { _ in }
+            }
+        }
+        ring.nodes.run(for: .milliseconds(20))
+        ring.nodes.isSilenced = { _ in false }
+        XCTAssertEqual(ring.ask(.add(1), key: keys[1], in: slots[1])?.mayHaveWritten, true)
+        XCTAssertTrue(isNothingStaged)
+    }
+
+    private func valuesAfterAFailoverBehindTheLastVote() throws -> String {
         XCTAssertEqual(ask(prepare(), 0)?.mayHaveWritten, true)
-        XCTAssertEqual(values, "*2 new new")
+        ring.nodes.kill(try XCTUnwrap(ring.nodes.hosts.first { $0.node?.replicator.replica(slots[1]).leadership != nil }))
+        ring.nodes.run(for: .seconds(4))
+        return values
+    }
+
+    func test_stagedEffects_ofAVote_surviveTheirLeader() throws {
+        XCTAssertEqual(try valuesAfterAFailoverBehindTheLastVote(), "*2 new new")
+        #if DEFECTS
+            ring = DatabaseRing.split { $0.replication.defect = .discardVotedPieces }
+            XCTAssertEqual(try valuesAfterAFailoverBehindTheLastVote(), "*2 new $-1")
+        #endif
     }
 
     func test_reservation_isTakenByAnOlderTransactionAndAwaitedByAYoungerOne() {
@@ -73,25 +136,6 @@ final class CrossSlotTests: XCTestCase {
         XCTAssertNil(younger())
         XCTAssertEqual(ask(.validate(older.version), 0), .answer(.count(0)))
         guard case .answer(.fetched) = ring.wait(for: younger) else { return XCTFail("the younger one did not get the slot") }
-    }
-
-    /// The write that would take the lock is computed, but never appended.
-    func test_lock_thatMeetsARottenCutMark_leavesTheSlotFree() {
-        func prepare(cut: UInt64) -> SlotLock.ID {
-            let id = reserve(0)
-            var effects = setting(0)
-            (effects.isStaged, effects.cut) = (true, cut)
-            _ = ask(.prepare(id.version, home: id, effects), 0)
-            return id
-        }
-        _ = ring.ask(.lock(.abort(prepare(cut: 1).version)), in: slots[0])
-        ring.nodes.run(for: .seconds(1))
-        let leader = ring.leader
-        leader.store.rot(CutMark.name(in: slots[0]), in: slots[0], to: [0])
-        _ = prepare(cut: 2)
-        XCTAssertTrue(leader.notices.contains { $0.contains("fails its checksum") }, "\(leader.notices)")
-        ring.nodes.run(for: .seconds(3))
-        XCTAssertEqual(ring.ask(.add(1), key: keys[0], in: slots[0])?.mayHaveWritten, true)
     }
 
     private func validationWithoutAMajority() -> Outcome? {
@@ -148,7 +192,7 @@ final class CrossSlotTests: XCTestCase {
         }
         let text = "redis.call('incr', KEYS[1]) return redis.call('incr', KEYS[2])" + String(repeating: " ", count: 40_000)
         procedure.scripts = [Script(sha: Array(sha.utf8), text: Array(text.utf8), isReadOnly: false)]
-        let call = TorcModel.Operation.procedure(procedure)
+        let call = TorcRequests.Operation.procedure(procedure)
         let answers = ring.send(call, call, call, call, call).map { DatabaseRing.text(of: ring.wait(for: $0)) }
         XCTAssertEqual(answers, (1...5).map { ":\($0)" })
         XCTAssertEqual(ring.leader.node?.coordinator.crossSlot.counts.runs, 2)
@@ -156,8 +200,7 @@ final class CrossSlotTests: XCTestCase {
 
     func test_transaction_thatChangesNothing_isInNoLog() {
         let before = ring.replica(at: ring.leader)?.log.position
-        // At `all` it is no bundle, which would log its votes.
-        XCTAssertEqual(DatabaseRing.text(of: ring.ask(transaction("del {db1}a {db2}b"), at: .all)), ":0")
+        XCTAssertEqual(run("smove {db1}a {db2}b x"), ":0")
         XCTAssertEqual(ring.replica(at: ring.leader)?.log.position, before)
     }
 
@@ -165,7 +208,7 @@ final class CrossSlotTests: XCTestCase {
         let (host, name) = (
             ring.leader, ClientRequest(id: RequestID(origin: RequestID.originOfClient(7), number: 1), isRetry: false)
         )
-        func submit(_ operation: TorcModel.Operation, token: UInt64) -> Outcome? {
+        func submit(_ operation: TorcRequests.Operation, token: UInt64) -> Outcome? {
             ring.nodes.turn(host) {
                 $0.coordinator.submit(operation, key: [], slot: slots[0], consistency: .quorum, token: token, request: name)
             }
@@ -209,12 +252,12 @@ final class CrossSlotTests: XCTestCase {
 
     func test_request_behindATransactionThatWaitsForALongOne_waitsToo() {
         _ = reserve(1)
-        let write = ring.send(transaction("set {db1}a 1;set {db2}b 2"), at: .all)[0]
+        let write = ring.send(transaction("msetnx {db1}a 1 {db2}b 2"))[0]
         hold(1, steps: 1, isLong: true)
         let read = ring.send(ring.commands("get {db1}a", in: .zero, isWrite: false), in: slots[0], to: ring.followers[0])[0]
         hold(1, steps: 12, isLong: true)
         XCTAssertNil(read())
-        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: write)), "+OK +OK")
+        XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: write)), ":1")
         XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: read)), "1")
     }
 

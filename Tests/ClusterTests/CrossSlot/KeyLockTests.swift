@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -52,11 +53,16 @@ final class KeyLockTests: XCTestCase {
         return { outcome }
     }
 
-    private func setting(_ key: String, cut: UInt64 = 0) -> SlotEffects {
+    private func setting(_ key: String) -> SlotEffects {
         var effects = SlotEffects()
         effects.changes = [LogEntry.KeyedChange(key: Array(key.utf8), change: .set(.plain(Array("new".utf8)), expiry: nil))]
-        effects.cut = cut
         return effects
+    }
+
+    private func vote(_ key: String, under lock: SlotLock.ID, among slots: [Slot], attempt: UInt64 = 5, cut: UInt64 = 0) -> () ->
+        Outcome?
+    {
+        step(ring.vote(setting(key), under: lock, among: slots, attempt: attempt, cut: cut), in: lock.slot)
     }
 
     override func setUp() {
@@ -70,7 +76,7 @@ final class KeyLockTests: XCTestCase {
         let (read, write) = (command("get {db1}a", isWrite: false), command("incr {db1}a", from: 1))
         XCTAssertEqual([soon(read), soon(write)], [nil, nil])
         XCTAssertEqual(
-            soon(step(.decide(held.version, setting("{db1}a"), others: [], reply: nil), in: held.slot))?.mayHaveWritten, true)
+            soon(vote("{db1}a", under: held, among: [held.slot]))?.mayHaveWritten, true)
         XCTAssertEqual(DatabaseRing.text(of: soon(read)), "new")
         XCTAssertTrue(DatabaseRing.text(of: soon(write)).hasPrefix("-ERR value is not an integer"))
     }
@@ -111,13 +117,13 @@ final class KeyLockTests: XCTestCase {
         XCTAssertNotNil(soon(younger))
     }
 
-    func test_requestBehindAStuckIntent_timesOutWhileOtherTransactionsWork() {
-        // The home renews its reservation and never decides.
-        let (home, stuck, busy) = (lock("{db2}home", age: 6), lock("{db1}a"), lock("{db1}b", age: 6))
-        XCTAssertEqual(soon(step(.prepare(stuck.version, home: home, setting("{db1}a")), in: stuck.slot))?.mayHaveWritten, true)
+    func test_requestBehindAStuckVote_timesOutWhileOtherTransactionsWork() {
+        // The other participant's slot has no leader to ask.
+        let (stuck, busy) = (lock("{db1}a"), lock("{db1}b", age: 6))
+        XCTAssertEqual(soon(vote("{db1}a", under: stuck, among: [stuck.slot, Slot(key: [])]))?.mayHaveWritten, true)
         let read = command("get {db1}a", isWrite: false)
         for _ in 0..<40 where read() == nil {
-            _ = (fetch("{db2}home", age: 6, ticket: home.version), fetch("{db1}b", age: 6, ticket: busy.version))
+            _ = fetch("{db1}b", age: 6, ticket: busy.version)
             ring.nodes.run(for: .milliseconds(100))
         }
         guard case .busy = read() else { return XCTFail(String(describing: read())) }
@@ -136,14 +142,11 @@ final class KeyLockTests: XCTestCase {
         XCTAssertEqual(soon(step(.validate(younger.version), in: younger.slot)), .refused(.interrupted))
     }
 
-    func test_intents_ofOneSlot_surviveTheirLeader() {
-        let (home, first, second) = (lock("{db2}home"), lock("{db1}a"), lock("{db1}b", age: 6))
-        let otherHome = lock("{db2}other", age: 6)
-        XCTAssertEqual(soon(step(.prepare(first.version, home: home, setting("{db1}a")), in: first.slot))?.mayHaveWritten, true)
-        XCTAssertEqual(
-            soon(step(.prepare(second.version, home: otherHome, setting("{db1}b")), in: first.slot))?.mayHaveWritten, true)
-        XCTAssertEqual(
-            soon(step(.decide(home.version, SlotEffects(), others: [first], reply: nil), in: home.slot))?.mayHaveWritten, true)
+    func test_votes_ofOneSlot_surviveTheirLeader() {
+        let (other, first, second) = (lock("{db2}other"), lock("{db1}a"), lock("{db1}b", age: 6))
+        XCTAssertEqual(soon(vote("{db1}a", under: first, among: slots))?.mayHaveWritten, true)
+        XCTAssertEqual(soon(vote("{db1}b", under: second, among: slots, attempt: 6))?.mayHaveWritten, true)
+        XCTAssertEqual(soon(vote("{db2}other", under: other, among: slots))?.mayHaveWritten, true)
         ring.nodes.kill(ring.leader)
         XCTAssertEqual(DatabaseRing.text(of: ring.wait(for: command("mget {db1}a {db1}b", isWrite: false))), "*2 new $-1")
     }
@@ -152,14 +155,13 @@ final class KeyLockTests: XCTestCase {
     private func transactionsAroundACut() -> (after: Outcome?, late: Outcome?) {
         // As in a ring that is being converted, where no shard is marked when a cut opens.
         ring.nodes.turn(ring.leader) { _ = $0.service.backupCuts.openCut() }
-        let (home, before, after, late) = (lock("{db2}home"), lock("{db1}a"), lock("{db1}b", age: 6), lock("{db1}c", age: 7))
-        XCTAssertEqual(
-            soon(step(.prepare(before.version, home: home, setting("{db1}a", cut: 10)), in: before.slot))?.mayHaveWritten, true)
-        let waiting = step(.decide(after.version, setting("{db1}b", cut: 20), others: [], reply: nil), in: after.slot)
+        let (before, after, late) = (lock("{db1}a"), lock("{db1}b", age: 6), lock("{db1}c", age: 7))
+        XCTAssertEqual(soon(vote("{db1}a", under: before, among: slots, cut: 10))?.mayHaveWritten, true)
+        let waiting = vote("{db1}b", under: after, among: slots, attempt: 6, cut: 20)
         let early = soon(waiting)
-        _ = ring.ask(.lock(.commit(before.version)), to: ring.followers[0])
+        _ = soon(step(.bundle(.commit(RequestID(origin: 9, number: 5), forgetting: [])), in: before.slot))
         XCTAssertEqual(soon(waiting)?.mayHaveWritten, true)
-        return (early, soon(step(.decide(late.version, setting("{db1}c", cut: 10), others: [], reply: nil), in: late.slot)))
+        return (early, soon(vote("{db1}c", under: late, among: slots, attempt: 7, cut: 10)))
     }
 
     func test_transactions_passTheMarkInTheOrderOfTheirCuts() {

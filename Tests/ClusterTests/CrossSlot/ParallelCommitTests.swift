@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -11,7 +12,7 @@ final class SpanTests: XCTestCase {
     private let ring = DatabaseRing(count: 5) { $0.layout = .auto }
     private var client: TestHost { ring.followers[0] }
 
-    private func transaction(_ text: String, isWrite: Bool = true) -> TorcModel.Operation {
+    private func transaction(_ text: String, isWrite: Bool = true) -> TorcRequests.Operation {
         guard case .procedure(var procedure) = ring.commands(text, in: .zero, isWrite: isWrite) else { return .get }
         procedure.spansSlots = true
         return .procedure(procedure)

@@ -1,5 +1,7 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -199,11 +201,9 @@ final class CutTests: XCTestCase {
     }
 
     func test_preparation_thatIsRefused_doesNotLoseTheCut() {
-        var effects = SlotEffects()
-        let (cut, ticket) = (openCut(), Version.ticket(99, in: 1))
-        (effects.isStaged, effects.cut) = (true, cut.number)
-        let home = SlotLock.ID(slot: slots[1], version: ticket)
-        XCTAssertEqual(ring.ask(.crossSlot(.prepare(ticket, home: home, effects))), .refused(.interrupted))
+        let (cut, lost) = (openCut(), SlotLock.ID(slot: DatabaseRing.slot, version: .ticket(99, in: 1)))
+        XCTAssertEqual(
+            ring.ask(.crossSlot(ring.vote(SlotEffects(), under: lost, among: slots, cut: cut.number))), .refused(.interrupted))
         XCTAssertEqual(values(0, at: cut), [])
     }
 

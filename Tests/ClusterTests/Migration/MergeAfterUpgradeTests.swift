@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcConsensus
 import TorcModel
+import TorcRequests
 import TorcTestShards
 import TorcTestStore
 import XCTest
@@ -114,7 +115,7 @@ final class OldFolders {
         return writer.bytes
     }
 
-    func ask(_ operation: TorcModel.Operation, _ name: [UInt8], in slot: Slot) -> Outcome? {
+    func ask(_ operation: TorcRequests.Operation, _ name: [UInt8], in slot: Slot) -> Outcome? {
         let host = nodes.hosts[0]
         nodes.run(until: { host.node?.phase == .ready })
         token += 1

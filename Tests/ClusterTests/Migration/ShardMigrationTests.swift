@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcStore
 import TorcTestShards
 import TorcTestStore

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcTestStore
 import XCTest
 
@@ -106,6 +107,16 @@ final class StoredLockTests: XCTestCase {
         assertResolved()
         XCTAssertEqual(values, [[1], [0]])
     }
+
+    #if DEFECTS
+        func test_mutant_thatAbortsARottenLock_tearsTheSwap() throws {
+            decideSwap()
+            try ring.start { $0.replication.defect = .abortCorruptLocks }
+            rot(SlotLock.name(in: places[1].slot), in: 1, to: [0xFF])
+            assertResolved()
+            XCTAssertEqual(values, [[1], [1]])
+        }
+    #endif
 
     func test_decision_thatRots_isRepairedAndAnnounced() throws {
         decideSwap()

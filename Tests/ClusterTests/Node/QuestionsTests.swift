@@ -1,4 +1,5 @@
 @testable import TorcControl
+import TorcAdmin
 import TorcInterface
 import TorcModel
 import TorcWire

@@ -1,9 +1,11 @@
 import TorcDefects
 import TorcInterface
+import TorcRequests
 import TorcTestSupport
 import TorcWire
 import XCTest
 
+@testable import TorcAdmin
 @testable import TorcCluster
 @testable import TorcControl
 @testable import TorcCoordination

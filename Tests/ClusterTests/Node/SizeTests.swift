@@ -1,5 +1,7 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -13,7 +15,9 @@ final class SizeTests: XCTestCase {
     private let key = TestNodes.keys[0]
     private var longKey: [UInt8] { Array("{".utf8) + key + Array("}".utf8) + repeatElement(120, count: 5_000) }
 
-    private func set(bytes: Int) -> TorcModel.Operation { .set(value: [UInt8](repeating: 1, count: bytes), ttlMilliseconds: nil) }
+    private func set(bytes: Int) -> TorcRequests.Operation {
+        .set(value: [UInt8](repeating: 1, count: bytes), ttlMilliseconds: nil)
+    }
 
     private func isWritten(_ outcome: Outcome?) -> Bool { if case .written = outcome { true } else { false } }
 
@@ -26,7 +30,7 @@ final class SizeTests: XCTestCase {
         nodes.run(for: .seconds(2))
         for name in [RingHistory.name, RingUsers.name] {
             let delete = KeyedWrite(key: name, write: Write(.delete, for: .forever))
-            let asked: [(TorcModel.Operation, [UInt8])] = [
+            let asked: [(TorcRequests.Operation, [UInt8])] = [
                 (.get, name), (set(bytes: 1), name), (.batch([delete]), key),
                 (.query(.entries([name])), key),
             ]

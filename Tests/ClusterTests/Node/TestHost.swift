@@ -2,6 +2,7 @@ import TorcBase
 import TorcInterface
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import TorcTestShards
 import TorcTestStore
 import TorcWire
@@ -212,7 +213,7 @@ final class TestHost: NodeHost, Replies {
 
 extension RingNode {
     func submit(
-        _ operation: TorcModel.Operation, key: [UInt8], slot: Slot? = nil, consistency: Consistency, token: UInt64,
+        _ operation: TorcRequests.Operation, key: [UInt8], slot: Slot? = nil, consistency: Consistency, token: UInt64,
         request: ClientRequest? = nil
     ) {
         coordinator.submit(operation, key: key, slot: slot, consistency: consistency, token: token, request: request)

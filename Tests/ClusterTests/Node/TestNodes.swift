@@ -2,6 +2,7 @@ import Synchronization
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcTestStore
 import TorcTestSupport
 import TorcWire

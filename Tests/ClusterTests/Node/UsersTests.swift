@@ -1,7 +1,9 @@
 @testable import TorcControl
+import TorcAdmin
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -65,7 +67,7 @@ final class UsersTests: XCTestCase {
         let ring = nodes.makeRing(3, slots: Self.slots)
         change(at: [ring[0]])
         var outcomes: [Outcome] = []
-        for operation in [TorcModel.Operation.delete, .get] {
+        for operation in [TorcRequests.Operation.delete, .get] {
             nodes.turn(ring[0]) { $0.coordinator.ask(operation, of: RingUsers.name) { outcomes.append($0) } }
             nodes.run(for: .seconds(3))
         }

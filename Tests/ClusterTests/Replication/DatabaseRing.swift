@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -9,7 +10,7 @@ import XCTest
 
 /// Whole nodes in virtual time that have the slots of databases 1 and 2, and are asked as Redis clients ask.
 final class DatabaseRing {
-    typealias Operation = TorcModel.Operation
+    typealias Operation = TorcRequests.Operation
 
     static let one = Database(number: 1)
     static let two = Database(number: 2)
@@ -78,6 +79,16 @@ final class DatabaseRing {
     @discardableResult
     func run(_ text: String, in database: Database = one) -> String {
         Self.text(of: ask(commands(text, in: database), in: database.slot ?? Self.slot))
+    }
+
+    /// The step that stores the vote of one reservation, in its slot. The attempt's number is the age of the transaction.
+    func vote(_ effects: SlotEffects, under lock: SlotLock.ID, among slots: [Slot], attempt: UInt64 = 5, cut: UInt64 = 0)
+        -> CrossSlotStep
+    {
+        let id = TransactionID(startedAt: Timestamp(milliseconds: attempt), request: RequestID(origin: 9, number: attempt))
+        var part = BundleStep.Part(of: id, in: leader.node!.replicator.replica(lock.slot).epoch)
+        part.holdings = [BundleStep.Holding(lock, effects)]
+        return .bundle(.prepare(part, participants: slots, cut: cut))
     }
 
     /// The lines of the replies, without the lengths of strings.

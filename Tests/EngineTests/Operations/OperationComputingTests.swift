@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestSupport
 import XCTest
 
@@ -6,7 +7,7 @@ import XCTest
 @testable import TorcModel
 
 final class OperationComputingTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private let now = Timestamp(milliseconds: 1_000)
 

@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestSupport
 import XCTest
 

@@ -1,3 +1,4 @@
+import TorcAdmin
 import XCTest
 
 @testable import TorcModel

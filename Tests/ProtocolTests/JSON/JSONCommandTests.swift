@@ -1,3 +1,4 @@
+import TorcRequests
 import XCTest
 
 @testable import TorcModel

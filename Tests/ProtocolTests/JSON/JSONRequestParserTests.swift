@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestRandom
 import XCTest
 
@@ -76,7 +77,7 @@ final class JSONRequestParserTests: XCTestCase {
             (#""type":"INCR","ttl":2"#, .write(Write(.add(1), for: .milliseconds(2_000)))),
             (#""type":"EXPIRE","ttl":0.5"#, .write(Write(.keep, for: .milliseconds(500)))),
             (#""type":"EXPIRE","ttl":null"#, .write(Write(.keep, for: .forever))),
-        ] as [(String, TorcModel.Operation)] {
+        ] as [(String, TorcRequests.Operation)] {
             XCTAssertEqual(try parse("{\"key\":\"k\",\(fields)}").kind, .operation(operation), fields)
         }
     }

@@ -1,3 +1,4 @@
+import TorcRequests
 import TorcTestRandom
 import XCTest
 
@@ -11,7 +12,7 @@ final class JSONResponseTests: XCTestCase {
     private func node() throws -> NodeID { try XCTUnwrap(NodeID("server1")) }
 
     private func line(
-        _ outcome: Outcome, to operation: TorcModel.Operation = .get, id: String? = nil, key: String = "k"
+        _ outcome: Outcome, to operation: TorcRequests.Operation = .get, id: String? = nil, key: String = "k"
     ) throws -> String {
         let request = JSONRequest(kind: .operation(operation), key: Array(key.utf8), id: id.map { Array($0.utf8) })
         var output: [UInt8] = []
@@ -67,7 +68,7 @@ final class JSONResponseTests: XCTestCase {
     }
 
     func test_conflict_readBack_tellsWhatWasThere() throws {
-        let swap = TorcModel.Operation.compareAndSet(expect: .absent, value: [])
+        let swap = TorcRequests.Operation.compareAndSet(expect: .absent, value: [])
         let entry = Entry(value: [0xFF], version: version, timestamp: time, expiry: nil)
         for (present, value, version) in [
             (.nothing, nil, nil), (.entry(entry), [0xFF], "3.17"), (.replaced(version), nil, "3.17"),
@@ -82,7 +83,7 @@ final class JSONResponseTests: XCTestCase {
     }
 
     func test_old_readBack_isWhatWasThere() throws {
-        let swap = TorcModel.Operation.write(Write(.set([]), for: .forever, answersOld: true))
+        let swap = TorcRequests.Operation.write(Write(.set([]), for: .forever, answersOld: true))
         let entry = Entry(value: [0xFF], version: version, timestamp: time, expiry: nil)
         for (present, old, oldVersion) in [
             (.nothing, nil, nil), (.entry(entry), [0xFF], "3.17"), (.replaced(version), nil, "3.17"),

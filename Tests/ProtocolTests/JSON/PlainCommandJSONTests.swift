@@ -1,5 +1,6 @@
-import TorcTestRandom
 import Foundation
+import TorcRequests
+import TorcTestRandom
 import XCTest
 
 @testable import TorcBase
@@ -57,7 +58,7 @@ final class PlainCommandJSONTests: XCTestCase {
             found += 1
             let other = self.reader(text)
             let request = try XCTUnwrap(other.next(), text)
-            let operation: TorcModel.Operation =
+            let operation: TorcRequests.Operation =
                 command.value.map { .write(Write(.set(reader.bytes(in: $0)), for: .forever)) } ?? .get
             XCTAssertEqual(request, JSONRequest(kind: .operation(operation), key: reader.bytes(in: command.key)), text)
             reader.skip(command)
@@ -101,7 +102,7 @@ final class PlainCommandJSONTests: XCTestCase {
                 if takesPlain, let command = plain(reader) {
                     counts.plain += 1
                     let write = command.value.map {
-                        TorcModel.Operation.write(Write(.set(reader.bytes(in: $0)), for: .forever))
+                        TorcRequests.Operation.write(Write(.set(reader.bytes(in: $0)), for: .forever))
                     }
                     found.append(.success(JSONRequest(kind: .operation(write ?? .get), key: reader.bytes(in: command.key))))
                     reader.skip(command)

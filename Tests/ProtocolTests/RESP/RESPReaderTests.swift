@@ -1,4 +1,5 @@
 import Foundation
+import TorcRequests
 import TorcTestRandom
 import XCTest
 

@@ -1,5 +1,6 @@
 import TorcCommands
 import TorcModel
+import TorcRequests
 import TorcTestSupport
 import XCTest
 

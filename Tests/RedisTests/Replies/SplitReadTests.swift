@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 @testable import TorcRedis

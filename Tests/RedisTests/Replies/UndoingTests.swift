@@ -1,5 +1,5 @@
-import TorcModel
 import TorcRedis
+import TorcRequests
 import XCTest
 
 final class UndoingTests: XCTestCase {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 @testable import TorcRedis

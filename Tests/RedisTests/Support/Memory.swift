@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import TorcTestSupport
 
 /// Runs procedures as the primary of every slot at once would.

@@ -1,6 +1,6 @@
 import TorcBase
-import TorcModel
 import TorcProtocol
+import TorcRequests
 import XCTest
 
 @testable import TorcRedis

@@ -1,8 +1,9 @@
-import TorcInterface
-import TorcTestRandom
 import TorcBase
 import TorcCoordination
+import TorcInterface
 import TorcModel
+import TorcRequests
+import TorcTestRandom
 import TorcUV
 import XCTest
 

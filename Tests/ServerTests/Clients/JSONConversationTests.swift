@@ -1,5 +1,6 @@
-import TorcTestRandom
 import TorcModel
+import TorcRequests
+import TorcTestRandom
 import XCTest
 
 @testable import TorcConnections

@@ -3,6 +3,7 @@ import TorcBase
 import TorcCluster
 import TorcInterface
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcConnections

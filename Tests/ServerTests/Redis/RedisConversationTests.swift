@@ -1,6 +1,7 @@
-import TorcTestRandom
 import TorcModel
 import TorcRedis
+import TorcRequests
+import TorcTestRandom
 import XCTest
 
 @testable import TorcConnections

@@ -1,6 +1,7 @@
-import TorcTestRandom
 import TorcCluster
 import TorcModel
+import TorcRequests
+import TorcTestRandom
 import TorcTestSupport
 import XCTest
 

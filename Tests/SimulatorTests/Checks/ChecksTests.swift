@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcSimulator

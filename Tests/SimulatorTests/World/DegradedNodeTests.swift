@@ -1,7 +1,7 @@
 import TorcBase
 import TorcCluster
 import TorcDefects
-import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcSimulator

@@ -2,6 +2,7 @@ import TorcBase
 import TorcDefects
 import TorcFeed
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCoordination

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcDefects
 import TorcFeed
-import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcSimulator

@@ -2,6 +2,7 @@ import TorcBase
 import TorcCluster
 import TorcDefects
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcReplication

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcCluster
 import TorcDefects
 import TorcModel

@@ -1,4 +1,5 @@
 @testable import TorcControl
+import TorcAdmin
 import TorcModel
 import XCTest
 

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcCluster
 import TorcDefects
 import TorcModel
+import TorcRequests
 import TorcServing
 import XCTest
 
@@ -27,7 +29,7 @@ final class StandbyTests: XCTestCase {
         }
 
         @discardableResult
-        func ask(_ operation: TorcModel.Operation, of key: [UInt8], in slot: Slot? = nil, at level: Consistency = .quorum)
+        func ask(_ operation: TorcRequests.Operation, of key: [UInt8], in slot: Slot? = nil, at level: Consistency = .quorum)
             -> Outcome?
         {
             let slot = slot ?? self.slot

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcConsensus
 import TorcControl
 import TorcCoordination

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// How the commit of a plan has ended.
 enum CommitEnd {

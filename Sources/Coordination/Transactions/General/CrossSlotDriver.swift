@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 
 /// Runs a client's procedure or batch on entries that it fetches from their leaders (docs/design/cross-slot.md). Requests that have
@@ -9,7 +10,7 @@ import TorcServing
 ///
 ///        ┌─────── a reservation was lost ───────┐
 ///        ▼                                      │
-///     run ── no miss ──▶ `PlanVote` or `TwoPhaseCommit` ──▶ answer
+///     run ── no miss ──▶ `PlanCommit` ──▶ answer
 ///      ▲ └── misses ──▶ reserve, fetch ─┐
 ///      └────────────────────────────────┘
 final class CrossSlotDriver {
@@ -36,12 +37,16 @@ final class CrossSlotDriver {
     private var failure: StepFailure = StepFailure()
     private var work: TransactionWork = TransactionWork()
     private var renewedAt: Instant
+    private weak var planCommit: PlanCommit?
     private var needsThread: Bool = false
     private(set) var thread: SlicedRun<CrossSlotRun.Progress>?
     private(set) var isComputing: Bool = false
     private var isKilled: Bool = false
     /// Where an attempt had staged effects. A slot takes those of only one transaction, so the next attempt locks it whole.
     private var stagedSlots: Set<Slot> = []
+    /// Set while only a part of the transaction is computed here. It is divided at most once.
+    private var division: DividedTransaction?
+    private var mayDivide: Bool = true
 
     init(_ requests: [CrossSlotRequest], _ id: TransactionID, at coordinator: Coordinator) {
         (self.requests, self.id, self.coordinator) = (requests, id, coordinator)
@@ -60,7 +65,8 @@ final class CrossSlotDriver {
         settings.trustsGuesses = replicator.has(.commitOnMisses)
         id.attempt += 1
         run = CrossSlotRun(
-            requests.map(\.operation), firstSlots: requests.map(\.slot), for: id, seed: replicator.random.next(), settings)
+            division.map { [.procedure($0.rest)] } ?? requests.map(\.operation), firstSlots: requests.map(\.slot), for: id,
+            seed: replicator.random.next(), settings)
         (locks, failure, work, attemptedAt) = (HeldLocks(at: coordinator), StepFailure(), TransactionWork(), replicator.now)
         compute()
     }
@@ -127,7 +133,34 @@ final class CrossSlotDriver {
 
     // MARK: Fetching
 
+    /// Divides a transaction whose commands on single keys turn out to need pages or long values. It is made whole again if the rest
+    /// reaches into their slots.
+    /// - Returns: true if it has begun another attempt.
+    private func redivide(for misses: Misses) -> Bool {
+        if let division {
+            guard misses.concern(SlotSet(division.bundle.slots)) else { return false }
+            restart(dividedAs: nil)
+            return true
+        }
+        // Keyspace events could not be put back into the order of their commands.
+        guard mayDivide, !locks.isEmpty, requests.count == 1, requests[0].name == nil, !service.keyEvents.notesEvents,
+            !service.isOneShard, let procedure = requests[0].procedure, !procedure.commitsAlone
+        else { return false }
+        let divided: DividedTransaction? = service.runState.runner?.divide(procedure)
+        mayDivide = divided != nil
+        guard let divided, misses.concern(SlotSet(divided.bundle.slots)) else { return false }
+        restart(dividedAs: divided)
+        return true
+    }
+
+    private func restart(dividedAs new: DividedTransaction?) {
+        endAttempt()
+        (division, mayDivide, stagedSlots) = (new, false, [])
+        beginAttempt()
+    }
+
     private func fetch(_ misses: Misses) {
+        guard !redivide(for: misses) else { return }
         // Each merge would interrupt it, after it had held up the writes of thousands of shards.
         if misses.surveys.contains(where: { $0.indices.count > Self.queuedSlotsMax }), replicator.isMigrating {
             guard requests.count == 1 else { return separate() }
@@ -201,10 +234,13 @@ final class CrossSlotDriver {
             (awaitsMerges, startedAt) = (false, replicator.now)
             beginAttempt()
         }
+        if requests.count == 1, coordinator.isAbandoned(requests[0].token) { planCommit?.abandon() }
         replicator.onTransaction(over: locks.slots.count)
-        guard !locks.isEmpty, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else { return }
+        guard !locks.isEmpty || planCommit != nil, replicator.now.since(renewedAt) >= replicator.settings.failoverAfter / 8 else {
+            return
+        }
         renewedAt = replicator.now
-        locks.renew(for: id, isLong: work.isLong)
+        coordinator.renew(id, in: locks.heldSlots + (division?.bundle.slots ?? []), isLong: work.isLong)
     }
 
     // MARK: Followers
@@ -246,21 +282,24 @@ final class CrossSlotDriver {
     // MARK: Ending
 
     private func commit(_ plan: CrossSlotRun.Plan) {
-        let onEnd: (CommitEnd) -> Void = { [self, answers = plan.answers] result in
+        for piece in plan.effects.values.joined() { work.noteStep(size: piece.bytes) }
+        var ofRest: ProcedureReply?
+        if division != nil, case .written(.reply(let bytes?)) = plan.answers[0] { ofRest = ProcedureReply(bytes) }
+        let commit: PlanCommit = PlanCommit(
+            plan, and: ofRest == nil ? nil : division?.bundle, of: requests, under: locks, as: id, at: coordinator)
+        stagedSlots.formUnion(commit.stagedSlots)
+        planCommit = commit
+        commit.run { [self, answers = plan.answers] result in
             switch result {
-            case .committed(let time, let writes): succeed(with: answers, at: time, writes: writes)
+            case .committed(let time, let writes):
+                guard let division, let ofRest else { return succeed(with: answers, at: time, writes: writes) }
+                let joined: ProcedureReply? = commit.bundleReplies.map { division.join(ofRest, $0) }
+                succeed(with: [.written(.reply(joined?.bytes))], at: time, writes: writes)
+            case .failed(.refused(.otherSlot)) where division != nil: restart(dividedAs: nil)
             case .failed(let outcome): abandonAttempt(after: outcome)
             case .final(let outcome): end(with: outcome)
             }
         }
-        for piece in plan.effects.values.joined() { work.noteStep(size: piece.bytes) }
-        let voteID: TransactionID = TransactionID(startedAt: id.startedAt, request: coordinator.crossSlot.nextID())
-        if let vote = PlanVote(plan, of: requests, under: locks, as: voteID, at: coordinator) { return vote.run(onEnd: onEnd) }
-        let commit: TwoPhaseCommit = TwoPhaseCommit(
-            of: requests, under: locks, at: coordinator, onDecided: { [self] in releaseFollowers() }, onEnd: onEnd)
-        let steps: StepSender = commit.prepare(plan)
-        stagedSlots.formUnion(commit.stagedSlots)
-        commit.run(steps, answer: plan.answers[0])
     }
 
     private func succeed(with answers: [WriteAnswer], at time: Timestamp, writes: [KeyChange.Write]) {
@@ -283,6 +322,8 @@ final class CrossSlotDriver {
         guard stagedSlots.isEmpty || !service.isOneShard else {
             return end(with: .busy("the ring has just become one shard"))
         }
+        // Nor does it take bundles.
+        if service.isOneShard { division = nil }
         guard coordinator.crossSlot.mayRetry(afterAttempts: Int(id.attempt), in: replicator.now.since(startedAt)) else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }

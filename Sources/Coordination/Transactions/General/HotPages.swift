@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// The pages that the latest cross-slot transaction used of each collection. Queues and streams are used at their ends, so fetching
 /// these with the key saves a round trip for each level of the tree. They are only names, and a wrong one costs a few bytes.

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// One attempt to carry out some bundles as one `ParallelCommit`. It divides their commands among the shards, and joins the replies.
 final class BundleAttempt {
@@ -16,31 +17,39 @@ final class BundleAttempt {
 
     private unowned let coordinator: Coordinator
     private let bundles: [CommandBundle]
+    private let consistency: Consistency
     let id: TransactionID
     /// For each command, the index of its participant.
     private var routes: [UInt16] = []
     private var commit: ParallelCommit?
 
-    init(of bundles: [CommandBundle], as id: TransactionID, at coordinator: Coordinator) {
-        (self.bundles, self.id, self.coordinator) = (bundles, id, coordinator)
+    init(of bundles: [CommandBundle], as id: TransactionID, _ consistency: Consistency, at coordinator: Coordinator) {
+        (self.bundles, self.id, self.consistency, self.coordinator) = (bundles, id, consistency, coordinator)
     }
 
     private var replicator: Replicator { coordinator.replicator }
     private var participants: [ParallelCommit.Participant] { commit?.participants ?? [] }
 
-    /// The log entries that have applied the transaction, if the answer has waited for them.
-    var commits: [KeyChange.Write] {
-        commit?.isApplied == true ? participants.map { KeyChange.Write(slot: $0.anchor, version: $0.version) } : []
+    /// True if the answer has waited until the effects were applied.
+    var isApplied: Bool { commit?.isApplied == true }
+
+    /// The log entries that have applied the effects of an attempt with one bundle, for each of its slots.
+    var writes: [KeyChange.Write] {
+        let participants: [ParallelCommit.Participant] = participants
+        var seen: Set<Slot> = []
+        return zip(bundles[0].slots, routes).filter { seen.insert($0.0).inserted }.map {
+            KeyChange.Write(slot: $0, version: participants[Int($1)].version)
+        }
     }
 
-    /// - Parameter locksFirst: whether a write waits for its keys before it is prepared, at the price of a round trip.
-    func begin(locksFirst: Bool, onEnd: @escaping (End) -> Void) {
+    /// - Parameter isContended: whether a write to several shards waits for its keys before it is prepared. A retry always does.
+    func begin(isContended: Bool, isRetry: Bool, onEnd: @escaping (End) -> Void) {
         var parts: [ParallelCommit.Participant] = divide()
         // The general route waits for such a shard without holding any vote.
         guard parts.allSatisfy({ replicator.canVote(replicator.replica($0.anchor)) }) else { return onEnd(.unfit) }
         let ordersEvents: Bool = coordinator.service.keyEvents.notesEvents && parts.count > 1
         for index in parts.indices where ordersEvents { parts[index].part.returnsEvents = true }
-        let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, at: coordinator)
+        let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, consistency, at: coordinator)
         self.commit = commit
         let onCommitted: () -> Void = { [self] in if ordersEvents { publishEvents() } }
         let conclude: (ParallelCommit.End) -> Void = { [self] end in
@@ -48,42 +57,58 @@ final class BundleAttempt {
             case .done: onEnd(.done(outcomes()))
             case .lost: onEnd(.lost)
             case .unfit: onEnd(.unfit)
-            case .failed(let outcome): onEnd(.failed(outcome))
+            case .failed(let outcome), .repeated(let outcome): onEnd(.failed(outcome))
             }
         }
         if !bundles.contains(where: \.isWrite) {
             commit.read(onEnd: conclude)
-        } else if locksFirst {
-            commit.lockAndPrepare(onCommitted: onCommitted, onEnd: conclude)
+        } else if isRetry || isContended && parts.count > 1 {
+            commit.lock(onEnd: conclude) { commit.prepare(onCommitted: onCommitted, onEnd: conclude) }
         } else {
-            commit.prepare(cut: coordinator.bundles.latestCut, onCommitted: onCommitted, onEnd: conclude)
+            commit.prepare(onCommitted: onCommitted, onEnd: conclude)
         }
     }
 
-    /// Ends the attempt as unfit, unless a part may be prepared.
+    /// Ends the attempt as unfit, unless all its votes have been sent.
     func withdraw() { commit?.withdraw() }
 
     var isLocking: Bool { commit?.isLocking == true }
 
+    var isLong: Bool { commit?.isLong == true }
+
     func renew() { commit?.renew() }
 
+    /// Each shard gets one part. A large bundle is first cut into ranges of slots, so that each part fits a log entry.
     private func divide() -> [ParallelCommit.Participant] {
-        var (parts, indices): ([ParallelCommit.Participant], [ShardID: UInt16]) = ([], [:])
-        routes.reserveCapacity(bundles.reduce(0) { $0 + $1.slots.count })
+        let (count, size): (Int, Int) = bundles.reduce((0, 0)) { ($0.0 + $1.slots.count, $0.1 + $1.commands.size) }
+        let fullParts: Int = max(
+            (count - 1) / coordinator.service.settings.voteChangesMax, (size - 1) / ParallelCommit.partBytesMax)
+        let ranges: Int = bundles.contains(where: \.needsWholeShards) ? 1 : fullParts + 1
+        var (parts, indices): ([ParallelCommit.Participant], [Int: Int]) = ([], [:])
         let replicator: Replicator = replicator
+        func part(for slot: Slot) -> Int {
+            let shard: ShardID = replicator.shard(of: slot)
+            let key: Int = slot.index * ranges / Slot.count * Slot.count + shard.index
+            if let index = indices[key] { return index }
+            indices[key] = parts.count
+            parts.append(ParallelCommit.Participant(replicator.replica(shard), at: ranges == 1 ? shard.firstSlot : slot, in: id))
+            return parts.count - 1
+        }
+        routes.reserveCapacity(count)
         for bundle in bundles {
             bundle.commands.forEach { item in
-                let shard: ShardID = replicator.shard(of: item.slot)
-                let index: UInt16 = indices[shard] ?? UInt16(parts.count)
-                if index == parts.count {
-                    indices[shard] = index
-                    parts.append(ParallelCommit.Participant(replicator.replica(shard), in: id))
-                }
-                parts[Int(index)].part.commands.append(item)
-                routes.append(index)
+                let index: Int = part(for: item.slot)
+                parts[index].part.commands.append(item)
+                parts[index].noteWork(count: 1, bytes: 0)
+                routes.append(UInt16(index))
                 return true
             }
+            for watch in bundle.watches {
+                let index: Int = part(for: watch.slot)
+                parts[index].part.watches.append(watch)
+            }
         }
+        for index in parts.indices { parts[index].noteWork(count: 0, bytes: parts[index].part.commands.size) }
         return parts
     }
 

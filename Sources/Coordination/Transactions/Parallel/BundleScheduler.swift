@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 
 /// Groups the bundles of this node's clients into transactions, and retries those that lose a conflict.
@@ -11,6 +12,7 @@ package final class BundleScheduler: CoordinatorPart {
     private struct Request {
         let bundle: CommandBundle
         let token: UInt64
+        let consistency: Consistency
         let mayShare: Bool
         let since: Instant
         let onOutcome: (Outcome) -> Void
@@ -69,9 +71,12 @@ package final class BundleScheduler: CoordinatorPart {
     /// - Parameters:
     ///   - mayShare: false for a bundle that is likely to need the general route, and would hold the others up.
     ///   - onOutcome: gets `refused(.otherSlot)` if nothing was done because the bundle needs that route.
-    func submit(_ bundle: CommandBundle, token: UInt64, mayShare: Bool = true, onOutcome: @escaping (Outcome) -> Void) {
+    func submit(
+        _ bundle: CommandBundle, token: UInt64, _ consistency: Consistency, mayShare: Bool, onOutcome: @escaping (Outcome) -> Void
+    ) {
         let request: Request = Request(
-            bundle: bundle, token: token, mayShare: mayShare, since: replicator.now, onOutcome: onOutcome)
+            bundle: bundle, token: token, consistency: consistency,
+            mayShare: mayShare && consistency != .all && bundle.watches.isEmpty, since: replicator.now, onOutcome: onOutcome)
         if bundle.isWrite { writes.append(request) } else { reads.append(request) }
         dueAt = replicator.now
     }
@@ -94,9 +99,9 @@ package final class BundleScheduler: CoordinatorPart {
         for transaction in running where transaction.requests.count > 1 && elapsed(transaction.since) >= Self.groupPatience {
             if !isHot(transaction) || elapsed(transaction.since) >= HotSlots.patience { transaction.attempt?.withdraw() }
         }
-        // The line for a hot key may take longer than a reservation lasts.
-        for transaction in running
-        where elapsed(transaction.renewedAt) >= replicator.settings.failoverAfter / 4 && isHot(transaction) {
+        // A long transaction, or the line for a hot key, may take longer than a reservation lasts.
+        for transaction in running where elapsed(transaction.renewedAt) >= replicator.settings.failoverAfter / 4 {
+            guard isHot(transaction) || transaction.attempt?.isLong == true else { continue }
             transaction.renewedAt = replicator.now
             transaction.attempt?.renew()
         }
@@ -168,10 +173,13 @@ package final class BundleScheduler: CoordinatorPart {
             return onEnd(of: transaction, transaction.requests.count > 1 ? .unfit : .failed(.abandoned))
         }
         let id: TransactionID = TransactionID(startedAt: transaction.age, request: coordinator.crossSlot.nextID())
-        let attempt: BundleAttempt = BundleAttempt(of: transaction.requests.map(\.bundle), as: id, at: coordinator)
+        let attempt: BundleAttempt = BundleAttempt(
+            of: transaction.requests.map(\.bundle), as: id, transaction.requests[0].consistency, at: coordinator)
         transaction.attempt = attempt
         transaction.attemptCount += 1
-        attempt.begin(locksFirst: locksFirst) { [unowned self, unowned transaction] in onEnd(of: transaction, $0) }
+        attempt.begin(isContended: locksFirst, isRetry: transaction.attemptCount > 1) { [unowned self, unowned transaction] in
+            onEnd(of: transaction, $0)
+        }
     }
 
     private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
@@ -179,25 +187,25 @@ package final class BundleScheduler: CoordinatorPart {
         if case .lost = end, coordinator.crossSlot.mayRetry(afterAttempts: transaction.attemptCount, in: time) {
             contendedUntil = replicator.now + Self.contentionTime
             return coordinator.crossSlot.retry(after: transaction.attemptCount) { [unowned self] in
-                attempt(transaction, locksFirst: true)
+                self.attempt(transaction, locksFirst: true)
             }
         }
-        let (requests, commits): ([Request], [KeyChange.Write]) = (transaction.requests, transaction.attempt?.commits ?? [])
+        let (requests, attempt): ([Request], BundleAttempt?) = (transaction.requests, transaction.attempt)
         running.removeAll { $0 === transaction }
         gatherTime = min(max((gatherTime * 3 + time / 2) / 4, Self.gatherTimes.lowerBound), Self.gatherTimes.upperBound)
         if dueAt != nil { dueAt = replicator.now }
-        conclude(requests, end, commits: commits)
+        conclude(requests, end, of: attempt)
     }
 
-    private func conclude(_ requests: [Request], _ end: BundleAttempt.End, commits: [KeyChange.Write]) {
+    private func conclude(_ requests: [Request], _ end: BundleAttempt.End, of attempt: BundleAttempt?) {
         switch end {
         case .done(let outcomes):
             coordinator.crossSlot.noteCompleted(requests.count)
             for (request, outcome) in zip(requests, outcomes) {
-                if case .written(let version, _, _) = outcome, !commits.isEmpty {
+                if case .written(let version, _, _) = outcome, let attempt, attempt.isApplied {
                     let reported: KeyChange.Write = KeyChange.Write(
                         slot: request.bundle.slots[request.bundle.anchor], version: version)
-                    let own: [KeyChange.Write] = requests.count == 1 ? writes(of: request.bundle, in: commits) : []
+                    let own: [KeyChange.Write] = requests.count == 1 && service.keyEvents.changes != nil ? attempt.writes : []
                     coordinator.replies.noteTransaction(request.token, writes: own, reported: reported)
                 }
                 request.onOutcome(outcome)
@@ -211,15 +219,6 @@ package final class BundleScheduler: CoordinatorPart {
         case .unfit: requests[0].onOutcome(.refused(.otherSlot))
         case .lost: for request in requests { request.onOutcome(.busy("other transactions kept taking the keys of this one")) }
         case .failed(let outcome): for request in requests { request.onOutcome(outcome) }
-        }
-    }
-
-    /// Changes are reported by slot, and `commits` has one entry for each shard.
-    private func writes(of bundle: CommandBundle, in commits: [KeyChange.Write]) -> [KeyChange.Write] {
-        guard service.keyEvents.changes != nil else { return [] }
-        let versions: [Slot: Version] = Dictionary(commits.map { ($0.slot, $0.version) }, uniquingKeysWith: max)
-        return SlotSet(bundle.slots).compactMap { slot in
-            versions[replicator.shard(of: slot).firstSlot].map { KeyChange.Write(slot: slot, version: $0) }
         }
     }
 }

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// FLUSHDB or FLUSHALL in a ring of several shards: a `ParallelCommit` that locks each shard whole, and leaves a `FlushMarker` in each.
 ///
@@ -44,17 +45,18 @@ final class RingFlush {
             return retry(orAfter: 1, .unavailable("a shard has no leader, or no majority"))
         }
         let id: TransactionID = TransactionID(startedAt: age, request: coordinator.crossSlot.nextID())
-        var parts: [ParallelCommit.Participant] = replicas.map { ParallelCommit.Participant($0, in: id) }
+        var parts: [ParallelCommit.Participant] = replicas.map { ParallelCommit.Participant($0, at: $0.firstSlot, in: id) }
         for index in parts.indices { parts[index].part.flush = scope }
-        let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, at: coordinator)
-        commit.lockAndPrepare(onCommitted: {}) { [self] result in
+        let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, request.consistency, at: coordinator)
+        let onEnd: (ParallelCommit.End) -> Void = { [self] result in
             switch result {
             case .done: succeed(at: commit.participants.first { replicator.replica($0.anchor).holds(request.slot) }?.version)
             case .unfit(.full(let reason)): end(with: .full(reason))
             case .lost, .unfit: retry(orAfter: Self.timeoutsMax, .busy("a long command or other transactions hold some keys"))
-            case .failed(let outcome): end(with: outcome)
+            case .failed(let outcome), .repeated(let outcome): end(with: outcome)
             }
         }
+        commit.lock(onEnd: onEnd) { commit.prepare(onCommitted: {}, onEnd: onEnd) }
     }
 
     private func retry(orAfter timeouts: Int, _ failure: Outcome) {

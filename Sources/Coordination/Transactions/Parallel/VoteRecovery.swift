@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcServing
 
 /// Deletes the votes of finished transactions, and resolves those that a coordinator has left in the shards that this node leads.

@@ -2,6 +2,7 @@ import TorcBase
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// `GET /cluster/hot-keys`: the sum of the nodes' samples.
 struct HotKeys: InsightReport {

@@ -2,6 +2,7 @@ import TorcBase
 import TorcConnections
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// `GET /cluster/largest-keys`: the sum of the nodes' scans.
 struct LargestKeys: InsightReport {

@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// What one node has measured in one step of the timeline. Times are in microseconds.
 struct NodeSample: Equatable {

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 /// The ring's last hour in steps of 10 seconds, its last day in steps of 5 minutes, and the failovers of that day. Times are in
 /// seconds since 1970.

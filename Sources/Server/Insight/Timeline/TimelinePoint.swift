@@ -1,5 +1,6 @@
 import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// The whole ring during one step of the timeline. Durations are in microseconds, and nil means that nothing was measured.
 struct TimelinePoint: Equatable {

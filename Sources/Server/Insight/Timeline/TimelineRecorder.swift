@@ -5,6 +5,7 @@ import TorcControl
 import TorcModel
 import TorcProtocol
 import TorcReplication
+import TorcRequests
 import TorcServing
 import TorcWire
 

@@ -1,4 +1,6 @@
+import TorcAdmin
 import TorcModel
+import TorcRequests
 
 /// The databases with `durability=async`, according to this node's settings.
 package struct AsyncDatabases: Sendable {

@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// The wait queues of blocking commands at the leader (docs/design/procedures.md#waiting).

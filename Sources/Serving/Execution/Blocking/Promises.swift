@@ -1,6 +1,7 @@
 import TorcBase
 import TorcEngine
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// Keeps what a write has added for the clients that are blocked on its key, until their commands have come back to the leader.

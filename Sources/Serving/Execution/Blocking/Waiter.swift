@@ -1,5 +1,6 @@
 import TorcEngine
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// A blocked command that its coordinator has registered at this node.

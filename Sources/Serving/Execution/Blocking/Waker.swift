@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Wakes the first waiters of a queue when their commands would succeed (docs/design/procedures.md#waiting). The leader pops nothing for a

@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Runs commands straight from their buffers, with the result that a procedure would have. In any unusual case nothing is done, and the
 /// caller falls back to a procedure.
@@ -43,10 +44,10 @@ extension Executor {
         guard let runner = runner(for: command, in: view.slot), !clearance.isStuck(replica), hasRoomForReplies(replica),
             let result = runner.run(command, on: view)
         else { return nil }
-        if result.withMessages == nil, ProcedureReply.headBytes + result.reply.count <= Limits.rememberedReplyBytesMax {
+        if result.withMessages == nil, ReplyPiece.headBytes + result.reply.count <= Limits.rememberedReplyBytesMax {
             return (BriefAnswer(reply: result.reply), true)
         }
-        let whole: WriteAnswer = settle(result.withMessages ?? ProcedureReply(only: result.reply).bytes, ofWrite: id)
+        let whole: WriteAnswer = settle(result.withMessages ?? ReplyPiece.bytes(of: result.reply), ofWrite: id)
         guard case .written = whole else { return nil }
         return (BriefAnswer(whole), false)
     }

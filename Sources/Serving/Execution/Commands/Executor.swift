@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Procedures at the leader (docs/design/procedures.md).
@@ -99,7 +100,9 @@ package final class Executor: ReplicatorAccess {
     private func run(_ procedure: Procedure, by runner: any ProcedureRunner, on view: ProcedureView, as request: RequestID?)
         -> WriteAnswer
     {
-        if !procedure.expectations.isEmpty, let answer = unmetExpectation(of: procedure) { return answer }
+        if !procedure.expectations.isEmpty, let answer = unmet(procedure.expectations, watchedAt: procedure.watchedAt) {
+            return answer
+        }
         guard runState.overrun != view.slot || !procedure.mayRunLong else { return .refused(.procedureTooSlow) }
         let reply: [UInt8]
         do { reply = try runner.run(procedure, on: view) } catch { return .refused(error) }
@@ -143,7 +146,8 @@ package final class Executor: ReplicatorAccess {
             reply, expiry: expiryOfReplies, at: request.nameOfReply(in: draft.slot).withUnsafeBytes(draft.unread))
     }
 
-    private func unmetExpectation(of procedure: Procedure) -> WriteAnswer? {
+    /// Checks the keys under WATCH against the current write set.
+    func unmet(_ expectations: [KeyedWrite], watchedAt: [Version]) -> WriteAnswer? {
         let draft: Draft = writeSets.view.draft
         func wasThere(_ name: [UInt8], since version: Version) -> Bool {
             watchHistory.wasThere(name, since: version, in: name.withUnsafeBytes(draft.slot(of:)))
@@ -151,8 +155,8 @@ package final class Executor: ReplicatorAccess {
         func hasOnlyQuietWrites(_ watch: KeyedWrite) -> Bool {
             draft.outdatedVersion(of: watch).map { !wasThere(watch.key, since: $0) } ?? false
         }
-        if let answer = writeSets.view.batch.unmet(procedure.expectations, isExcused: hasOnlyQuietWrites) { return answer }
-        for (index, (item, since)) in zip(procedure.expectations, procedure.watchedAt).enumerated()
+        if let answer = writeSets.view.batch.unmet(expectations, isExcused: hasOnlyQuietWrites) { return answer }
+        for (index, (item, since)) in zip(expectations, watchedAt).enumerated()
         where item.write.condition == .absent && wasThere(item.key, since: since) {
             return .aborted(at: UInt32(index), .conflict(.nothing))
         }

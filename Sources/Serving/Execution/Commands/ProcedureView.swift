@@ -2,6 +2,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// The view of a shard on which its leader runs one procedure after another. They change only its write set.
 final class ProcedureView: SlotView {

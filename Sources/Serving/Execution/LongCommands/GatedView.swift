@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcEngine
 import TorcKeyspace
 import TorcModel
+import TorcRequests
 
 /// A slot as the thread of a long command sees it: whatever is not in the command's own draft is fetched through the gate.
 ///

@@ -1,7 +1,9 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// A procedure that needs more than its share of a turn (docs/design/procedures.md). Until it is answered it holds its databases,

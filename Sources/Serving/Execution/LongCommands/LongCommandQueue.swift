@@ -1,6 +1,8 @@
 import TorcBase
+import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Locks the databases of a procedure that has exceeded its share of a turn, and queues it for `LongCommands`.

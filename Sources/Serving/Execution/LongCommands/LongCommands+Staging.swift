@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
 /// Puts the effects of a long command into the log. Those that do not fit one entry are staged under a `SlotLock`, and the last
@@ -78,17 +79,19 @@ extension LongCommands {
             change: LogEntry.Change.several(changes).placed(under: [], in: home), answer: answer.remembered)
         replicator.propose(decision, in: replica, leadership)
         command.phase = .applying(answer)
-        slotLocks.noteEnding(in: home)
+        slotLocks.noticeLock(in: home)
     }
 
     // MARK: Applying
 
-    /// Returns the lock, marked as aborted if it is open and its long command is gone.
+    /// Returns the lock, marked as aborted if it is open and nothing could commit it any more: no long command, reservation or vote.
     /// - Returns: nil for the lock on a further database, which needs no resolving of its own.
     func settled(_ lock: SlotLock) -> SlotLock? {
-        guard lock.isOfLongCommand else { return lock }
+        guard !lock.isOfTwoPhaseCommit else { return lock }
         guard lock.home == lock.id else { return nil }
-        guard lock.state == .open, lockTable.longCommand(at: lock.id.slot) == nil else { return lock }
+        guard lock.state == .open, lockTable.longCommand(at: lock.id.slot) == nil,
+            reservations.holder(lock.id.version, in: lock.id.slot) == nil
+        else { return lock }
         var lock: SlotLock = lock
         lock.state = has(.applyUndecidedEffects) ? .committed : .aborted
         return lock
@@ -156,14 +159,5 @@ extension LongCommands {
     private func renewed(_ item: LogEntry.KeyedChange, in slot: Slot) -> LogEntry.KeyedChange {
         guard Space(of: item.key, in: item.slot ?? slot) == .replies, case .set(let content, _) = item.change else { return item }
         return LogEntry.KeyedChange(key: item.key, change: .set(content, expiry: executor.expiryOfReplies), slot: item.slot)
-    }
-}
-
-extension SlotLock {
-    fileprivate var change: LogEntry.KeyedChange {
-        var writer: ByteWriter = ByteWriter()
-        writer.write(self)
-        return LogEntry.KeyedChange(
-            key: Self.name(in: id.slot), change: .set(.plain(writer.bytes), expiry: nil), slot: id.slot)
     }
 }

@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Reruns procedures that have exceeded their share of a turn, from the start and in slices (docs/design/procedures.md).
@@ -33,7 +34,7 @@ package final class LongCommands: ReplicatorAccess {
     private let evictor: Evictor
     private let memory: MemoryLimits
     let slotLocks: SlotLocks
-    private let reservations: Reservations
+    let reservations: Reservations
     private let longCommandQueue: LongCommandQueue
     let writeSets: WriteSets
     let executor: Executor

@@ -1,6 +1,8 @@
 import TorcBase
 import TorcEngine
+import TorcKeyspace
 import TorcModel
+import TorcRequests
 
 /// What the thread of a long command hands back to the loop.
 struct LongResult {

@@ -2,6 +2,7 @@ import TorcBase
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// The reads that have been computed, and wait for a confirmation of the leadership or for a commit.

@@ -2,6 +2,7 @@ import TorcBase
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 
 /// Serves reads straight from their buffers. The GETs of one client or message form a `ReadGroup`, which waits for one confirmation.

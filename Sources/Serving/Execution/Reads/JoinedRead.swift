@@ -1,6 +1,7 @@
 import TorcBase
 import TorcEngine
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// A GET, or a query for entries, that has met a `PagedString`. It is read again through a write set, which joins the pages. So no

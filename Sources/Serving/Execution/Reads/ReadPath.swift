@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Computes reads, and keeps their results until a majority has confirmed the leader and the writes that they show are committed.
@@ -25,7 +26,7 @@ package final class ReadPath: ReplicatorAccess {
     private let executor: Executor
     private let backupCuts: BackupCuts
     private let backupReader: BackupReader
-    private let lockSteps: LockSteps
+    private let storedCommits: StoredCommits
     private let participant: Participant
     private let provisional: ProvisionalResponder
     private let inPlaceReads: InPlaceReads
@@ -35,7 +36,7 @@ package final class ReadPath: ReplicatorAccess {
         _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
         _ keyQueries: KeyQueries, _ watchHistory: WatchHistory, _ clearance: Clearance, _ waitingRequests: WaitingRequests,
         _ heldReads: HeldReads, _ memory: MemoryLimits, _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets,
-        _ executor: Executor, _ backupCuts: BackupCuts, _ backupReader: BackupReader, _ lockSteps: LockSteps,
+        _ executor: Executor, _ backupCuts: BackupCuts, _ backupReader: BackupReader, _ storedCommits: StoredCommits,
         _ participant: Participant, _ provisional: ProvisionalResponder, _ inPlaceReads: InPlaceReads,
         _ earlyAnswers: EarlyAnswers
     ) {
@@ -43,7 +44,7 @@ package final class ReadPath: ReplicatorAccess {
         (self.keyspace, self.keyQueries, self.watchHistory, self.clearance) = (keyspace, keyQueries, watchHistory, clearance)
         (self.waitingRequests, self.heldReads, self.memory) = (waitingRequests, heldReads, memory)
         (self.longCommandQueue, self.writeSets, self.executor) = (longCommandQueue, writeSets, executor)
-        (self.backupCuts, self.backupReader, self.lockSteps) = (backupCuts, backupReader, lockSteps)
+        (self.backupCuts, self.backupReader, self.storedCommits) = (backupCuts, backupReader, storedCommits)
         (self.participant, self.provisional, self.inPlaceReads) = (participant, provisional, inPlaceReads)
         self.earlyAnswers = earlyAnswers
     }
@@ -92,8 +93,8 @@ package final class ReadPath: ReplicatorAccess {
 
     func read(_ request: ForwardedRequest, of replica: Replica) -> Outcome {
         if case .procedure(let procedure) = request.operation { return executor.read(procedure, in: request.slot, of: replica) }
-        if case .lock(.ask(let version, let isDriver)) = request.operation {
-            return lockSteps.answer(about: SlotLock.ID(slot: request.slot, version: version), isDriver: isDriver, replica)
+        if case .lock(.ask(let version)) = request.operation {
+            return storedCommits.answer(about: SlotLock.ID(slot: request.slot, version: version), replica)
         }
         // A validation whose copy had to be repaired meanwhile.
         if case .crossSlot = request.operation { return .refused(.interrupted) }

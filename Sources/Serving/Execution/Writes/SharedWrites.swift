@@ -3,6 +3,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Computes consecutive writes of one coordinator in one write set, and appends them as one log entry
 /// (docs/design/requests.md#shared-entries). A page that several of them change is then copied, hashed and logged once.
@@ -10,7 +11,8 @@ import TorcReplication
 /// Invariants:
 /// - Between `add` and `close`, nothing else reads or writes the shard. So no client can see a state between two of the writes.
 /// - Each write gets the answer that it would get alone, and the entry remembers all their ids.
-/// - No client is told the version that they share, and none that tracks keys takes it for that of its own write.
+/// - A client is told the version that they share only if no other of them writes its key. None that tracks keys takes it for that of
+///   its own write.
 package final class SharedWrites: ReplicatorAccess {
     private struct Group {
         let replica: Replica
@@ -20,6 +22,8 @@ package final class SharedWrites: ReplicatorAccess {
         let first: RequestID
         /// Whether members need not remember the ids (`RequestID.isOfPrimary`).
         var isOfPrimary: Bool
+        /// True once the client of one of its writes will be told the version.
+        var showsVersion: Bool = false
     }
 
     /// A later write finds a pending record by a scan of its entry, so entries stay short.
@@ -59,11 +63,18 @@ package final class SharedWrites: ReplicatorAccess {
     var isOpen: Bool { !writes.isEmpty }
 
     /// Whether the open group could take that request.
-    func hasRoom(for id: RequestID, in replica: Replica?) -> Bool {
+    func hasRoom(for request: RequestView, as id: RequestID, in replica: Replica?) -> Bool {
         guard let last = writes.last?.number, group?.replica === replica, let first = group?.first.number else { return false }
         let draft: Draft = writeSets.view.draft
         return id.number > last && id.number - first <= SharedAnswers.distanceMax && writes.count < Self.writesMax
             && draft.count < Self.recordsMax && draft.changedBytes < Self.changedBytesMax
+            && (!request.isSetWithVersion && group?.showsVersion != true || setsOtherKey(request))
+    }
+
+    /// A command shows its keys only by running.
+    private func setsOtherKey(_ request: RequestView) -> Bool {
+        !request.isCommand
+            && (writeSets.view.draft.existingEntry(request.key, in: request.slot) == nil || has(.shareVersionsOfOneKey))
     }
 
     /// Computes a write behind those of the open group, or as the first of a new one.
@@ -79,6 +90,7 @@ package final class SharedWrites: ReplicatorAccess {
             if !isOpen { end() }
             return false
         }
+        if request.isSetWithVersion { group?.showsVersion = true }
         if request.consistency == .all { group?.isOfPrimary = false }
         writes.append(
             WaitingWrite(

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 extension WaitingWrite {
@@ -42,7 +43,7 @@ extension WaitingWrite {
     func showReply(_ see: (ReplyView) -> Void) -> Bool {
         var isShown: Bool = false
         _ = answer.withReply { resp in
-            isShown = ProcedureReply.headBytes + resp.count <= Limits.rememberedReplyBytesMax
+            isShown = ReplyPiece.headBytes + resp.count <= Limits.rememberedReplyBytesMax
             if isShown { see(ReplyView(resp, version: version)) }
         }
         return isShown

@@ -2,6 +2,7 @@ import TorcBase
 import TorcEngine
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Appends writes straight from their buffers.
 extension WritePath {

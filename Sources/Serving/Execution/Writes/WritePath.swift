@@ -2,6 +2,7 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Computes each write on top of the pending ones, appends it with its answer, and answers when it is committed.
@@ -22,7 +23,7 @@ package final class WritePath: ReplicatorAccess {
     let writeSets: WriteSets
     let executor: Executor
     private let mirror: Mirror
-    private let lockSteps: LockSteps
+    private let storedCommits: StoredCommits
     private let voter: Voter
     private let participant: Participant
     private let overtakenWrites: OvertakenWrites
@@ -33,13 +34,13 @@ package final class WritePath: ReplicatorAccess {
         _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ cold: ColdReads, _ keyspace: Keyspace,
         _ keyEvents: KeyEvents, _ clearance: Clearance, _ waitingRequests: WaitingRequests, _ memory: MemoryLimits,
         _ longCommandQueue: LongCommandQueue, _ writeSets: WriteSets, _ executor: Executor, _ mirror: Mirror,
-        _ lockSteps: LockSteps, _ voter: Voter, _ participant: Participant, _ provisional: ProvisionalResponder,
+        _ storedCommits: StoredCommits, _ voter: Voter, _ participant: Participant, _ provisional: ProvisionalResponder,
         _ earlyAnswers: EarlyAnswers, _ overtakenWrites: OvertakenWrites
     ) {
         (self.replicator, self.runState, self.responder, self.cold) = (replicator, runState, responder, cold)
         (self.keyspace, self.keyEvents, self.clearance, self.waitingRequests) = (keyspace, keyEvents, clearance, waitingRequests)
         (self.memory, self.longCommandQueue, self.writeSets, self.executor) = (memory, longCommandQueue, writeSets, executor)
-        (self.mirror, self.lockSteps, self.voter, self.participant) = (mirror, lockSteps, voter, participant)
+        (self.mirror, self.storedCommits, self.voter, self.participant) = (mirror, storedCommits, voter, participant)
         (self.provisional, self.earlyAnswers, self.overtakenWrites) = (provisional, earlyAnswers, overtakenWrites)
     }
 
@@ -112,8 +113,7 @@ package final class WritePath: ReplicatorAccess {
             return voter.makeEntry(for: step, request, from: origin, version, replica)
         }
         if case .batch(let items) = request.operation { return makeEntry(running: items, for: request, version, replica) }
-        let computation: Computation = compute(
-            request.operation, request.key, in: request.slot, version, replica, as: request.request)
+        let computation: Computation = compute(request.operation, request.key, in: request.slot, version, replica)
         let entry: LogEntry = LogEntry(
             version: version, request: request.request, timestamp: wallTime, key: request.key,
             change: computation.change.placed(under: request.key, in: request.slot),
@@ -139,16 +139,11 @@ package final class WritePath: ReplicatorAccess {
     }
 
     /// Computes any write except a procedure or a batch.
-    func compute(
-        _ operation: Operation, _ key: [UInt8], in slot: Slot, _ version: Version, _ replica: Replica,
-        as request: RequestID? = nil
-    )
-        -> Computation
-    {
+    func compute(_ operation: Operation, _ key: [UInt8], in slot: Slot, _ version: Version, _ replica: Replica) -> Computation {
         switch operation {
-        case .crossSlot(let step): return participant.compute(step, as: request, in: slot, version, replica)
+        case .crossSlot(let step): return participant.compute(step, in: slot, version, replica)
         case .mirror(let write): return mirror.compute(write, in: slot, version, replica)
-        case .lock(let step): return lockSteps.compute(step, in: slot, version, replica)
+        case .lock(let step): return storedCommits.compute(step, in: slot, version, replica)
         default:
             let view = writeSets.begin(version, in: slot, of: replica)
             defer { view.draft.end() }

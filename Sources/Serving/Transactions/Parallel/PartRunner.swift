@@ -3,12 +3,14 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
-/// Runs a shard's part of a bundle, behind all writes in the log. It changes and locks nothing.
+/// Runs a shard's part of a bundle, behind all writes in the log. Its commands may use any key of database 0 in the shard. It changes
+/// and locks nothing.
 final class PartRunner: ReplicatorAccess {
     struct Result {
         let replies: [UInt8]
-        let intent: Vote.Intent
+        var intent: Vote.Intent
         let events: [NameEvent]
         /// The keys that it has used and that others have locked. Unless those locks end first, the result is void.
         let conflict: Claim?
@@ -18,6 +20,8 @@ final class PartRunner: ReplicatorAccess {
     private static let replyBytesMax: Int = 1 << 20
     private static let changedBytesMax: Int = 4 << 20
     private static let commandsPerClockRead: Int = 256
+    /// One key of a split command counts as this fraction of a command.
+    private static let splitKeysPerCommand: Int = 64
 
     let replicator: Replicator
     private let lockTable: LockTable
@@ -52,11 +56,15 @@ final class PartRunner: ReplicatorAccess {
             runState.clearOverrun()
         }
         if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
-        var intent: Vote.Intent = Vote.Intent()
-        guard let replies = run(part, by: runner, on: view, replica, slots: &intent.slots) else {
+        draft.spanShard()
+        guard areUnchanged(part.watches), let replies = run(part, by: runner, on: view, replica),
+            let slots = freeSlots(of: draft, replica)
+        else {
             draft.isVoid = true
             return nil
         }
+        var intent: Vote.Intent = Vote.Intent()
+        intent.slots = has(.lockFirstSlotOnly) ? Array(slots.prefix(1)) : slots
         // A collection that was made and deleted here leaves no head by which the commit could find its pages.
         if isWrite, draft.makesPages { draft.noteGarbage() }
         intent.keys = Self.keyHashes(in: draft)
@@ -65,21 +73,25 @@ final class PartRunner: ReplicatorAccess {
         return Result(replies: replies.bytes, intent: intent, events: draft.events ?? [], conflict: conflict)
     }
 
-    /// The same for effects that the coordinator has computed. Only the keys that change need to stay locked.
-    func adopt(_ holdings: [BundleStep.Holding], anchor: Slot, _ replica: Replica) -> Result {
+    /// The same for effects that the coordinator has computed. Only the keys that change need to stay locked. For staged effects, the
+    /// only change is the commit of their lock.
+    func adopt(_ part: BundleStep.Part, anchor: Slot, _ replica: Replica) -> Result {
         let draft: Draft = writeSets.begin(replica.log.position, in: anchor, of: replica).draft
         defer { draft.end() }
-        var (intent, events): (Vote.Intent, [NameEvent]) = (Vote.Intent(), [])
-        for holding in holdings where !holding.effects.changes.isEmpty {
+        var intent: Vote.Intent = Vote.Intent()
+        for holding in part.holdings where holding.effects.isStaged || !holding.effects.changes.isEmpty {
             let slot: Slot = holding.lock.slot
             intent.slots.append(slot)
             for item in holding.effects.changes {
                 draft.make(LogEntry.KeyedChange(key: item.key, change: item.change, slot: slot))
             }
-            events += holding.effects.events.map { NameEvent(kind: $0.kind, name: $0.name, slot: slot) }
+            guard holding.effects.isStaged else { continue }
+            var lock: SlotLock = SlotLock(holding.lock, home: holding.lock)
+            (lock.state, intent.stagedUnder) = (.committed, holding.lock.version)
+            draft.make(lock.change)
         }
         (intent.keys, intent.changes) = (Self.keyHashes(in: draft), draft.packedChanges)
-        return Result(replies: [], intent: intent, events: events, conflict: nil)
+        return Result(replies: [], intent: intent, events: part.events, conflict: nil)
     }
 
     /// - Returns: nil while a long command or a stored lock holds a slot.
@@ -91,8 +103,24 @@ final class PartRunner: ReplicatorAccess {
         return Result(replies: [], intent: intent, events: [], conflict: conflict)
     }
 
+    /// The general route gives the answer if one has changed.
+    private func areUnchanged(_ watches: [WatchedKey]) -> Bool {
+        watches.isEmpty || executor.unmet(watches.map(\.expectation), watchedAt: watches.map(\.position)) == nil
+            || has(.ignoreWatchesOfParts)
+    }
+
+    /// The slots that the commands have used, some perhaps repeatedly. Nil if a long command or a stored lock holds one.
+    private func freeSlots(of draft: Draft, _ replica: Replica) -> [Slot]? {
+        var slots: [Slot] = []
+        for entry in draft.entries where entry.kind != .unread && slots.last != entry.slot {
+            guard replica.holds(entry.slot), !lockTable.isLocked(at: entry.slot, replica) else { return nil }
+            slots.append(entry.slot)
+        }
+        return slots
+    }
+
     private static func keyHashes(in draft: Draft) -> [UInt64] {
-        draft.entries.compactMap { $0.database == nil ? nil : XXH3.hash($0.name) }
+        draft.entries.compactMap { $0.database == nil || $0.kind == .unread ? nil : XXH3.hash($0.name) }
     }
 
     private func hasRoom(_ replica: Replica) -> Bool {
@@ -100,15 +128,14 @@ final class PartRunner: ReplicatorAccess {
             && executor.hasRoomForReplies(replica)
     }
 
-    private func run(
-        _ part: BundleStep.Part, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica, slots: inout [Slot]
-    ) -> ProcedureReply? {
-        let (lockTable, writeSets, draft): (LockTable, WriteSets, Draft) = (lockTable, writeSets, view.draft)
+    private func run(_ part: BundleStep.Part, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica)
+        -> ProcedureReply?
+    {
+        let (writeSets, draft): (WriteSets, Draft) = (writeSets, view.draft)
         var replies: ProcedureReply = ProcedureReply(capacity: 256)
-        var (count, lookups, misses): (Int, UInt32, UInt32) = (0, 0, 0)
+        var (work, lookups, misses): (Int, UInt32, UInt32) = (0, 0, 0)
         let isWhole: Bool = part.commands.forEach { item in
-            count += 1
-            guard replica.holds(item.slot), !lockTable.isLocked(at: item.slot, replica) else { return false }
+            guard replica.holds(item.slot) else { return false }
             writeSets.advance(to: item.slot)
             guard let result = runner.run(item.command, on: view), !view.hasScanned, !view.hasEnteredOthers, !draft.hasFlushes,
                 !item.mustSucceed || result.reply.first != UInt8(ascii: "-")
@@ -121,12 +148,13 @@ final class PartRunner: ReplicatorAccess {
             if !item.command.isWrite {
                 (lookups, misses) = (lookups + UInt32(result.lookups.all), misses + UInt32(result.lookups.misses))
             }
-            if slots.last != item.slot { slots.append(item.slot) }
-            let readsClock: Bool = item.command.script != nil || count.isMultiple(of: Self.commandsPerClockRead)
+            work += item.mustSucceed ? 1 : Self.splitKeysPerCommand
+            let readsClock: Bool = item.command.script != nil || work >= Self.commandsPerClockRead * Self.splitKeysPerCommand
+            if readsClock { work = 0 }
             return replies.bytes.count <= Self.replyBytesMax && draft.changedBytes <= Self.changedBytesMax
                 && !(readsClock && runState.isTurnLong())
         }
-        guard isWhole, count > 0 else { return nil }
+        guard isWhole, part.needsRun else { return nil }
         guard lookups > 0 else { return replies }
         if !cold.hasMissed { memory.noteLookups(Int(lookups), misses: Int(misses), in: .zero) }
         replies.append(ReadSummary(version: replica.log.position, lookups: lookups, misses: misses))

@@ -1,12 +1,12 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 
 /// The parts that this node must never prepare.
 ///
 /// Invariant: a part that was revoked stays so. After a while it is remembered only by its coordinator's mark, which also covers that
 /// coordinator's earlier attempts. Those have timed out by then.
 struct Revocations: ~Copyable {
-    private static let exactTime: Duration = .seconds(10)
+    private static let exactTime: Duration = .seconds(60)
 
     private var recent: Set<Vote.ID> = []
     private var times: Deque<(id: Vote.ID, time: Instant)> = Deque()

@@ -2,6 +2,7 @@ import TorcBase
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// The parts of parallel commits in the shards that this node leads, and the locks that they hold.
 ///
@@ -137,6 +138,7 @@ package final class VoteTable: ReplicatorAccess {
     private func lock(_ intent: Vote.Intent, of id: Vote.ID) -> Reservation {
         var intent: Vote.Intent = intent
         if has(.forgetVotedLocks) { intent.keys = [] }
+        if has(.discardVotedPieces) { intent.stagedUnder = nil }
         let owner: TransactionID = TransactionID(startedAt: wallTime, request: id.attempt)
         let held: Reservation = reservations.reserve(intent, in: id.slot, for: owner, at: me.node, isShared: false)
         held.onPrepared()
@@ -144,6 +146,10 @@ package final class VoteTable: ReplicatorAccess {
     }
 
     // MARK: Questions
+
+    func hasPrepared(_ attempt: RequestID, in replica: Replica) -> Bool {
+        rows.contains { $0.key.attempt == attempt && $0.value.isPrepared && replica.holds($0.key.slot) }
+    }
 
     func hasPrepared(in replica: Replica) -> Bool { rows.contains { $0.value.isPrepared && replica.holds($0.key.slot) } }
 
@@ -160,9 +166,15 @@ package final class VoteTable: ReplicatorAccess {
         }
     }
 
+    /// The votes of a long transaction are sent a few at a time, and its coordinator renews the earlier ones meanwhile.
+    private func isAbandoned(_ row: Row) -> Bool {
+        row.abandonedAt <= now && !row.participants.isEmpty
+            && row.reservation.map { $0.isLong && reservations.isActive($0) } != true
+    }
+
     package func abandoned() -> [Abandoned] {
         var found: [Abandoned] = []
-        for (id, row) in rows.filter({ $1.abandonedAt <= now && !$1.participants.isEmpty }).sorted(by: { $0.key < $1.key }) {
+        for (id, row) in rows.filter({ isAbandoned($1) }).sorted(by: { $0.key < $1.key }) {
             if found.last?.attempt != id.attempt { found.append(Abandoned(attempt: id.attempt, participants: row.participants)) }
             if row.isPrepared {
                 found[found.count - 1].prepared.append(id.slot)
@@ -176,7 +188,10 @@ package final class VoteTable: ReplicatorAccess {
     // MARK: Inputs
 
     func onSessionClosed(with node: NodeID) {
-        for (id, row) in rows where row.reservation?.coordinator == node { rows[id]?.abandonedAt = now }
+        for (id, row) in rows where row.reservation?.coordinator == node {
+            rows[id]?.abandonedAt = now
+            row.reservation?.renew(isLong: false, at: now)
+        }
     }
 
     func onStepDown(from replica: Replica) { if !rows.isEmpty { rows = rows.filter { !replica.holds($0.key.slot) } } }

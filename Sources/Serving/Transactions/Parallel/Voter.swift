@@ -3,9 +3,10 @@ import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
-/// One shard's side of a parallel commit (docs/design/cross-slot.md#parallel-commit).
+/// A leader's side of a parallel commit (docs/design/cross-slot.md#parallel-commit).
 ///
 /// Invariants:
 /// - A part that was refused, aborted or reported absent is never prepared afterwards. Only the leader of the part's epoch could
@@ -47,8 +48,8 @@ final class Voter: ReplicatorAccess {
     }
 
     private func isValid(_ part: BundleStep.Part, in slot: Slot, _ replica: Replica) -> Bool {
-        replica.isPartial && (part.epoch == replica.epoch || has(.prepareInAnyEpoch))
-            && (!revoked.contains(Vote.ID(of: part.owner.request, in: slot)) || has(.prepareWhenRevoked))
+        (replica.isPartial || !part.holdings.isEmpty) && (part.epoch == replica.epoch || has(.prepareInAnyEpoch))
+            && (!revoked.contains(Vote.ID(of: part.attempt, in: slot)) || has(.prepareWhenRevoked))
     }
 
     /// False if what was just computed rests on a cold key, a failed disk or a corrupt record.
@@ -59,12 +60,14 @@ final class Voter: ReplicatorAccess {
     func serve(_ step: BundleStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
         var outcome: Outcome = .refused(.interrupted)
         switch step {
-        case .run(let part, let isShared):
-            let result: Outcome?? = cold.attempt(if: isAttempt) {
-                run(part, isShared: isShared, in: request.slot, from: origin, replica)
-            }
+        case .run(let part, _), .read(let part):
+            let result: Outcome?? = cold.attempt(if: isAttempt) { run(part, as: step, in: request.slot, from: origin, replica) }
             guard case let answer?? = result else { return }
-            if !integrity.stopIfCorrupt(replica) { outcome = answer }
+            guard !integrity.stopIfCorrupt(replica) else { break }
+            if case .read = step, case .answer = answer {
+                return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: answer)
+            }
+            outcome = answer
         case .validate(let attempt):
             let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
             guard votes.reserved(id) != nil || has(.skipReadValidation) else { break }
@@ -83,8 +86,10 @@ final class Voter: ReplicatorAccess {
     }
 
     /// - Returns: nil if the part has to wait for a key.
-    private func run(_ part: BundleStep.Part, isShared: Bool, in slot: Slot, from origin: Origin, _ replica: Replica) -> Outcome?
+    private func run(_ part: BundleStep.Part, as step: BundleStep, in slot: Slot, from origin: Origin, _ replica: Replica)
+        -> Outcome?
     {
+        let isShared: Bool = if case .run(_, let isShared) = step { isShared } else { true }
         guard isValid(part, in: slot, replica) else { return .refused(.interrupted) }
         guard let result = partRunner.run(part, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
             return .refused(.otherSlot)
@@ -93,7 +98,9 @@ final class Voter: ReplicatorAccess {
             runState.noteAwaited(.keys(result.conflict ?? Claim(scope: .keys([]), isWrite: !isShared)))
             return nil
         }
-        votes.reserve(result, for: part.owner, as: Vote.ID(of: part.owner.request, in: slot), isShared: isShared, from: origin)
+        if case .run = step {
+            votes.reserve(result, for: part.owner, as: Vote.ID(of: part.attempt, in: slot), isShared: isShared, from: origin)
+        }
         return RunAnswer(cut: has(.ignoreCuts) ? 0 : backupCuts.latestCut, replies: result.replies).outcome
     }
 
@@ -109,11 +116,11 @@ final class Voter: ReplicatorAccess {
         switch step {
         case .prepare(let part, let participants, let cut):
             answer = prepare(part, among: participants, cut: cut, write)
-            if case .refused = answer, !cold.hasMissed { revoke(write.id(of: part.owner.request)) }
+            if case .refused = answer, !cold.hasMissed { revoke(write.id(of: part.attempt)) }
         case .commit(let attempt, let finished): commit(write.id(of: attempt), forgetting: finished, write)
         case .forget(let finished): commit(nil, forgetting: finished, write)
         case .abort(let attempt): abort(write.id(of: attempt), write)
-        case .run, .validate, .release, .inquire: answer = .refused(.interrupted)
+        case .run, .read, .validate, .release, .inquire: answer = .refused(.interrupted)
         }
         if case .refused = answer { _ = begin(write) }
         let remembered: BriefAnswer = BriefAnswer(answer.remembered)
@@ -138,13 +145,14 @@ final class Voter: ReplicatorAccess {
     private func finish(_ write: StepWrite) -> Bool { executor.finishIfSound(write.replica) && !cold.hasMissed }
 
     private func prepare(_ part: BundleStep.Part, among participants: [Slot], cut: UInt64, _ write: StepWrite) -> WriteAnswer {
-        let (id, replica): (Vote.ID, Replica) = (write.id(of: part.owner.request), write.replica)
-        // A vote that cannot be committed would keep the keys of all other participants locked.
-        guard isValid(part, in: id.slot, replica), !clearance.isStuck(replica),
+        let (id, replica): (Vote.ID, Replica) = (write.id(of: part.attempt), write.replica)
+        // A vote that cannot be committed would keep the keys of all other participants locked. But a slow disk may still be syncing
+        // an earlier vote of this transaction.
+        guard isValid(part, in: id.slot, replica), !clearance.isStuck(replica) || votes.hasPrepared(id.attempt, in: replica),
             participants.count == 1 || !backupCuts.hasPassed(cut: cut, replica)
         else { return .refused(.interrupted) }
-        var replies: [UInt8]?
-        if !part.commands.isEmpty {
+        var replies: [UInt8]? = part.keptAnswer
+        if part.needsRun {
             guard participants.count == 1 || cut >= backupCuts.latestCut || has(.ignoreCuts), !lockDrain.isUnderWay(in: replica)
             else { return .refused(.interrupted) }
             guard let result = partRunner.run(part, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
@@ -156,28 +164,45 @@ final class Voter: ReplicatorAccess {
             votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
             replies = result.replies
         } else if !part.holdings.isEmpty {
-            guard part.holdings.allSatisfy({ isHeld($0, in: replica) }) else { return .refused(.interrupted) }
-            let result: PartRunner.Result = partRunner.adopt(part.holdings, anchor: id.slot, replica)
+            let ofRun: Vote.Intent? = part.hasRun ? votes.reserved(id)?.intent : Vote.Intent()
+            guard let ofRun, part.holdings.allSatisfy({ isHeld($0, anchor: id.slot, replica) }) else {
+                return .refused(.interrupted)
+            }
+            var result: PartRunner.Result = partRunner.adopt(part, anchor: id.slot, replica)
+            result.intent.append(ofRun)
             votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
         }
-        guard let (intent, events) = votes.reserved(id) else { return .refused(.interrupted) }
-        let draft: Draft = begin(write)
-        if participants.count == 1 {
-            apply(intent, events, to: draft, replica)
-        } else {
-            backupCuts.raise(CutMark(number: cut), in: draft, replica)
-            put(Vote(among: participants, intent), as: id, in: draft)
-        }
-        if let replies { executor.keepIfLong(replies, to: write.request.request) }
-        let isFinished: Bool = finish(write)
-        if isFinished, participants.count > 1 { votes.notePrepared(id, among: participants) } else { votes.release(id) }
-        for lock in part.holdings.lazy.map(\.lock) where isFinished { reservations.release(lock.version, in: lock.slot, replica) }
-        return isFinished ? .written(replies.map { .reply($0) } ?? .none) : .refused(.interrupted)
+        return logVote(of: part, among: participants, cut: cut, answering: replies, write)
     }
 
-    private func isHeld(_ holding: BundleStep.Holding, in replica: Replica) -> Bool {
+    /// Logs the vote of a part that holds its keys. The only or last vote commits the transaction, so it applies its effects at once.
+    private func logVote(
+        of part: BundleStep.Part, among participants: [Slot], cut: UInt64, answering replies: [UInt8]?, _ write: StepWrite
+    )
+        -> WriteAnswer
+    {
+        let (id, replica): (Vote.ID, Replica) = (write.id(of: part.attempt), write.replica)
+        guard let (intent, events) = votes.reserved(id) else { return .refused(.interrupted) }
+        let (draft, isLast): (Draft, Bool) = (begin(write), participants.count == 1 || part.keptAnswer != nil)
+        if isLast { apply(intent, events, to: draft, replica) }
+        if participants.count > 1 {
+            backupCuts.raise(CutMark(number: cut), in: draft, replica, for: part.owner)
+            put(Vote(among: participants, isLast ? nil : intent), as: id, in: draft)
+        }
+        if let replies { executor.keepIfLong(replies, to: write.request.request) }
+        guard finish(write) else {
+            votes.release(id)
+            return .refused(.interrupted)
+        }
+        if participants.count > 1 { votes.notePrepared(id, among: participants) } else { votes.release(id) }
+        if isLast { votes.noteCommitted(id, at: write.version) }
+        for lock in part.holdings.lazy.map(\.lock) { reservations.release(lock.version, in: lock.slot, replica) }
+        return .written(replies.map { .reply($0) } ?? .none)
+    }
+
+    private func isHeld(_ holding: BundleStep.Holding, anchor: Slot, _ replica: Replica) -> Bool {
         let lock: SlotLock.ID = holding.lock
-        return replica.holds(lock.slot) && holding.effects.areOf(lock.slot)
+        return replica.holds(lock.slot) && holding.effects.areOf(lock.slot) && (!holding.effects.isStaged || lock.slot == anchor)
             && (reservations.reservation(lock.version, in: lock.slot) != nil || has(.voteUnreserved))
     }
 

@@ -1,8 +1,10 @@
+import TorcAdmin
 import TorcBase
 import TorcEngine
 import TorcKeyspace
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcWire
 
 /// Connects `Evictor` and `AccessTracker` to the turn, and refuses writes in a database that is full.

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcEngine
 import TorcModel
 

@@ -107,10 +107,3 @@ struct UsageMeter {
         return keyBytes * count
     }
 }
-
-extension EntryView {
-    /// The bytes of its name, its value and its pages.
-    var storedBytes: UInt64 {
-        UInt64(key.count + value.count) + (isCollection ? min(CollectionHead(value)?.pageBytes ?? 0, 1 << 40) : 0)
-    }
-}

@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcCluster
-import TorcModel
 
 /// What the ring's history was ever seen to say: no change of it is ever another one.
 struct HistoryWatch {

@@ -49,7 +49,6 @@ struct RoomWatch {
             let space: Space? = Space(of: name, in: slot)
             if space == .staged, new != nil, stagesEffects { return }
             // A transaction took its room when it was prepared.
-            if space == .intents, new == nil { unstages = true }
             if space == .votes { unstages = true }
             guard space == nil || space == .database || space == .pages || space == .staged else { return }
             if new?.isCollection == false, space != .pages, Database(of: name, in: slot) != CacheWorkload.database,

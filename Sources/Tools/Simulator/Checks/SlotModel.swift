@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcModel
 import TorcReplication
+import TorcRequests
 import TorcStore
 import TorcWire
 

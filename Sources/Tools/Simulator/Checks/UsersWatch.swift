@@ -1,5 +1,5 @@
+import TorcAdmin
 import TorcCluster
-import TorcModel
 
 /// Changes of the ring's users. Their book is a list of numbers here, to which each change adds its own.
 struct UsersWatch {

@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcBase
 import TorcConsensus
 import TorcModel
@@ -133,6 +134,7 @@ struct PlanMaker {
         if kinds.contains(.aged) { drawAge(&settings) }
         // With so few changes in a log entry, the effects on lists are staged.
         if kinds.contains(.across), request.seed % 2 == 0 { settings.serving.stagedChangesMax = 3 }
+        if kinds.contains(.across), request.seed % 3 == 0 { settings.serving.voteChangesMax = 2 }
         return settings
     }
 

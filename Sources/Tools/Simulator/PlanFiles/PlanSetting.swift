@@ -78,6 +78,7 @@ struct PlanSetting {
             PlanSetting("flushedKeysPerWriteMax", \.settings.serving.flushedKeysPerWriteMax),
             PlanSetting("walkEntriesMax", \.settings.serving.walkEntriesMax),
             PlanSetting("stagedChangesMax", \.settings.serving.stagedChangesMax),
+            PlanSetting("voteChangesMax", \.settings.serving.voteChangesMax),
             PlanSetting("slice", \.settings.serving.slice),
             PlanSetting("slicePause", \.settings.serving.slicePause),
             PlanSetting("busyAfter", \.settings.serving.busyAfter),

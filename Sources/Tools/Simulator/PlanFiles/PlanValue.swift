@@ -1,3 +1,4 @@
+import TorcAdmin
 import TorcDefects
 import TorcEngine
 import TorcModel

@@ -10,10 +10,10 @@ package struct DefectHunt: Sendable {
     package static let recordPath = "Tests/Seeds/defects.txt"
     /// Within so many seeds each defect must show.
     package static let seedsMax: UInt64 = 1_000
-    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `OneShardCutTests`, `CatchUpTests`,
+    /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
-    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `StandbyTests`,
-    /// `FollowerTests`, `RequestInFlightTests` and `DegradedNodeTests`.
+    /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `CommitRouteTests`, `StandbyTests`,
+    /// `FollowerTests`, `StoredLockTests`, `RequestInFlightTests` and `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
@@ -26,7 +26,7 @@ package struct DefectHunt: Sendable {
         .followWhileFull, .spareNeededMembers, .ignoreShrunkShards, .replayAnyLogWhileFull, .prepareWhenRevoked,
         .prepareInAnyEpoch, .reshapePastVotes, .validateUnconfirmed, .refuseBeforeSparing, .mirrorOldSerials, .mirrorInAnyEpoch,
         .readPastHolds, .showHeldCopies, .cutHeldShards, .cutPastBatches, .collectMirroredGarbage, .trimFeedTail,
-        .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull, .markAmidTransactions,
+        .forgetFeedTail, .dropAtAnyBookmark, .keepBookmarksSecret, .delayDegradedTransfers, .leadWhileFull,
         .forgetLeases, .resumeLongCommandsAfterRepair, .compareForPendingWrites, .overlookFlushesOfOtherSlots,
         .continueBranches, .overlookChosenCopies, .awaitUndonePositions, .keepFutureWrites, .awaitFutureMarks,
         .releaseUnstoredEntries,
@@ -34,7 +34,8 @@ package struct DefectHunt: Sendable {
         .spanBeforeAnnouncedSplit, .answerReadsInAnyOrder, .resendAbandonedWrites, .overtakeWaiters, .skipRollCall,
         .countBelowZero, .splitContendedGroups,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
-        .keepLastInvitation, .waitBehindStuckLocks,
+        .keepLastInvitation, .waitBehindStuckLocks, .ignoreWatchesOfParts, .shareVersionsOfOneKey, .discardVotedPieces,
+        .abortCorruptLocks,
     ]
 
     package let defect: Defect

@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCluster
 import TorcModel
+import TorcRequests
 
 /// What a transaction that writes to random slots costs in a ring without faults. Every message takes 1 ms, and nothing else takes time.
 package struct TransactionCosts {

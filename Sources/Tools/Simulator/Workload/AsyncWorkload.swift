@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Clients of an async database in the first slot of their world. The other clients have keys of a quorum database in that slot, and
 /// are judged as strictly as ever.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// An operation that a client waits for.
 struct AwaitedAnswer {

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Takes one backup after the other of the slots that transactions and relocations use, as `torc backup` does, but slowly.
 ///

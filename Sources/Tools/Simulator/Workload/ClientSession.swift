@@ -1,4 +1,4 @@
-import TorcModel
+import TorcRequests
 
 /// What one client has seen: as it tells nodes, and as the checks know it.
 struct ClientSession {

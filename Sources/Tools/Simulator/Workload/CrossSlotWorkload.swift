@@ -2,6 +2,7 @@ import TorcBase
 import TorcCoordination
 import TorcInterface
 import TorcModel
+import TorcRequests
 
 /// Clients of cross-slot transactions, in four slots of their own.
 ///
@@ -148,7 +149,11 @@ final class CrossSlotWorkload: SideWorkload {
         let number: Int = history.begin(at: world.now, appends: appends)
         let reads: [[String]] = keys.map(Self.key).flatMap { [["strlen", $0], ["getrange", $0, "-\(Self.digits)", "-1"]] }
         let writes: [[String]] = keys.suffix(appends).map { ["append", Self.key($0), Self.text(of: number)] }
-        var procedure: Procedure = Self.procedure(reads + writes, isWrite: appends > 0, spansSlots: keys.count > 1)
+        // These join two of the slots, and need pages of the first. That divides the transaction, unless one shard has the two.
+        let extras: [[String]] =
+            keys.count == 3 && number % 4 == 1
+            ? [["sintercard", "2"] + keys.suffix(2).map { Self.key($0) + "none" }, ["lpos", Self.lists[keys[0] % 4], "none"]] : []
+        var procedure: Procedure = Self.procedure(reads + writes + extras, isWrite: appends > 0, spansSlots: keys.count > 1)
         // This makes it no bundle, so that it fetches its keys and may only read some of their shards.
         if keys.count > 1, number % 2 == 0 { procedure.lossesMax = 1 }
         return Step(number: number, procedure: procedure, slot: Self.slots[keys[0] % 4], began: world.now) { numbers in

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Clients of two databases, with a long script that SELECTs the other one.
 ///

@@ -4,6 +4,7 @@ import TorcCoordination
 import TorcDefects
 import TorcFeed
 import TorcModel
+import TorcRequests
 
 /// Follows the change feed as `torc archive` does, asking any node each time, and keeps a copy of all slots by it. The model stands in for
 /// the snapshot.

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// One client that fills two databases, flushes them, and looks at once, while the flushed keys are being removed.
 ///

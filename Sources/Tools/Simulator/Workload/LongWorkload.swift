@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 
 /// Clients of one database with a script that runs in slices and whose effects are staged.
 ///

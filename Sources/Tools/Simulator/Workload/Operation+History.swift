@@ -1,6 +1,6 @@
 import TorcCluster
 import TorcHistory
-import TorcModel
+import TorcRequests
 
 extension Operation {
     /// As the checker knows it.

@@ -3,6 +3,7 @@ import TorcCoordination
 import TorcInterface
 import TorcModel
 import TorcRedis
+import TorcRequests
 
 /// One connection after another that sends a pipeline over the keys of `CrossSlotWorkload`, to one node and under the server's own
 /// `ConnectionOrder`. The history orders each command after those before it in its pipeline.

@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 
 extension Procedure {
     static func swap(_ one: Database, _ other: Database) -> Procedure {

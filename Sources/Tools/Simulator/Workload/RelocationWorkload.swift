@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRequests
 
 /// Clients of two databases that are swapped, and of a hash that moves between these and the first slot of their world.
 ///

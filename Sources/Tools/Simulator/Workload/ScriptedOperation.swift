@@ -1,6 +1,7 @@
 import TorcBase
 import TorcHistory
 import TorcModel
+import TorcRequests
 
 /// An operation on one key as a script, which reads and then writes: it is one step only where a procedure is.
 struct ScriptedOperation {

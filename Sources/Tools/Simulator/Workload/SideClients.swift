@@ -1,6 +1,7 @@
 import TorcBase
 import TorcCoordination
 import TorcModel
+import TorcRequests
 
 /// How clients beside those of `Workload` ask: each time at any node that runs, after a pause.
 final class SideClients {

@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRequests
 
 /// A cache at every node, kept by the node's `ChangeFeed`, and clients that write the cached keys at any node.
 ///

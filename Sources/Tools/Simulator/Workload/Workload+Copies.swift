@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRequests
 
 /// Reads at `one` that go as a GET command, which a copy runs like any other command that reads.
 extension Workload {

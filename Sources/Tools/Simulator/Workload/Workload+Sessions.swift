@@ -1,5 +1,5 @@
 import TorcCluster
-import TorcModel
+import TorcRequests
 
 /// Reads at `one` that never go back behind what their client has seen and written.
 extension Workload {

@@ -1,5 +1,6 @@
 import TorcCluster
 import TorcModel
+import TorcRequests
 
 /// Two keys that are only ever written together: what is done in one step, and read in one step.
 extension Workload {

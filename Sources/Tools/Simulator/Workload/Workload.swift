@@ -4,6 +4,7 @@ import TorcHistory
 import TorcInterface
 import TorcModel
 import TorcReplication
+import TorcRequests
 
 /// Clients that work one operation after the other, each against a node that it can reach, and what they saw.
 final class Workload {

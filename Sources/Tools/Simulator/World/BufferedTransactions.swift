@@ -1,5 +1,5 @@
-import TorcModel
 import TorcRedis
+import TorcRequests
 
 extension Procedure {
     /// Whether it is a transaction that a server would send straight from its read buffer.

@@ -4,6 +4,7 @@ import TorcCoordination
 import TorcInterface
 import TorcModel
 import TorcProtocol
+import TorcRequests
 import TorcStore
 import TorcWire
 

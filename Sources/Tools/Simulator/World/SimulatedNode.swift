@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcCluster
 import TorcMembership
 import TorcModel
+import TorcRequests
 
 /// One machine of the world: a process that runs the real `RingNode`, or does not, on its disk and clocks.
 ///

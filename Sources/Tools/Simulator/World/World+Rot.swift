@@ -16,9 +16,9 @@ extension World {
         rot(node, &random) { _, _ in true }
     }
 
-    /// Locks, decisions and staged keys last for milliseconds, so this waits for one.
+    /// Locks, votes and staged keys last for milliseconds, so this waits for one.
     private func rotRelocation(at node: SimulatedNode, _ random: inout Random, triesLeft: Int) {
-        let space = [Space.lock, .lock, .decisions, .staged].randomElement(using: &random)
+        let space = [Space.lock, .lock, .votes, .staged].randomElement(using: &random)
         guard !rot(node, &random, where: { found, _ in found == space }), triesLeft > 0 else { return }
         schedule(after: random.duration(in: .zero ... .milliseconds(20))) { [unowned self, random] in
             var random = random

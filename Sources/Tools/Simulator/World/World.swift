@@ -1,6 +1,8 @@
+import TorcAdmin
 import TorcBase
 import TorcCluster
 import TorcModel
+import TorcRequests
 import TorcWire
 
 /// A whole ring in one thread: the real decisions of every node, under virtual time, on a network, disks and

@@ -1,6 +1,6 @@
 import TorcBase
 import TorcHistory
-import TorcModel
+import TorcRequests
 
 /// Draws what clients do.
 struct OperationMaker {

@@ -1,5 +1,5 @@
 import TorcHistory
-import TorcModel
+import TorcRequests
 
 /// An operation of a client that is to be sent, or under way.
 struct Pending {

@@ -1,6 +1,6 @@
 import TorcHistory
-import TorcModel
 import TorcProtocol
+import TorcRequests
 
 /// Between the operations of a history and the public protocol.
 enum Wire {

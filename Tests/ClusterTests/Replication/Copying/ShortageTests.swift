@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -7,7 +8,7 @@ import XCTest
 
 /// Nodes that have no room for more data, in rings of whole nodes in virtual time.
 final class ShortageTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private let nodes = TestNodes()
     private let key = TestNodes.keys[0]

@@ -1,5 +1,6 @@
 import TorcBase
 import TorcModel
+import TorcRequests
 import TorcTestShards
 import XCTest
 
@@ -8,7 +9,7 @@ import XCTest
 
 /// Copies of a slot for somebody outside of the ring, while it is written to, on whole nodes in virtual time.
 final class SlotPieceTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private var nodes = TestNodes()
     private let key = TestNodes.keys[0]

@@ -1,5 +1,6 @@
 import TorcInterface
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster

@@ -1,4 +1,6 @@
+import TorcAdmin
 import TorcModel
+import TorcRequests
 import TorcTestSupport
 import XCTest
 

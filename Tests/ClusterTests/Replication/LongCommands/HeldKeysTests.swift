@@ -1,5 +1,5 @@
-import TorcModel
 import TorcProcedures
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster

@@ -1,7 +1,9 @@
+import TorcAdmin
 import TorcBase
 import TorcEngine
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster

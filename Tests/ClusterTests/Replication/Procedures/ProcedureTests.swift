@@ -2,6 +2,7 @@ import TorcBase
 import TorcInterface
 import TorcModel
 import TorcProcedures
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -11,7 +12,7 @@ import XCTest
 
 /// Procedures in database 1, on three whole nodes in virtual time.
 final class ProcedureTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private let database = Database(number: 1)
     private var slot: Slot { database.slot(of: []) }

@@ -1,5 +1,5 @@
 import TorcBase
-import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -31,7 +31,7 @@ final class RollCallTests: XCTestCase {
         (0..<count - 1).map { starvedWaiters(at: $0, in: DatabaseRing(count: count, change), isPlanned: isPlanned) }.reduce(0, +)
     }
 
-    private func command(_ text: String, in ring: DatabaseRing) -> TorcModel.Operation {
+    private func command(_ text: String, in ring: DatabaseRing) -> TorcRequests.Operation {
         guard case .procedure(var procedure) = ring.commands(text) else { return .get }
         procedure.manner = .alone
         return .procedure(procedure)

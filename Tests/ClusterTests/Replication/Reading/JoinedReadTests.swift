@@ -1,4 +1,5 @@
 import TorcModel
+import TorcRequests
 import XCTest
 
 @testable import TorcCluster
@@ -38,7 +39,7 @@ final class JoinedReadTests: XCTestCase {
 
     func test_read_atEveryNodeAndLevel_showsTheValue() {
         makeRing(length: Self.short)
-        let reads: [TorcModel.Operation] = [
+        let reads: [TorcRequests.Operation] = [
             .get, .query(.entries([ring.name("none"), key])), .query(.entriesSince([key], .zero)),
         ]
         for host in ring.nodes.hosts {

@@ -2,6 +2,7 @@ import Foundation
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcTestShards
 import XCTest
 
@@ -11,7 +12,7 @@ import XCTest
 
 /// Questions to a slot, on three whole nodes in virtual time.
 final class QueryTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private var nodes = TestNodes()
     private let key = TestNodes.keys[0]

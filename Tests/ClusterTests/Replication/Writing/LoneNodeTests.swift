@@ -1,6 +1,7 @@
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRequests
 import TorcWire
 import XCTest
 
@@ -12,7 +13,7 @@ import XCTest
 
 /// A lone node is a group of one: its writes commit when its own log is durable.
 final class LoneNodeTests: XCTestCase {
-    private typealias Operation = TorcModel.Operation
+    private typealias Operation = TorcRequests.Operation
 
     private let nodes = TestNodes()
 
