@@ -128,6 +128,24 @@ final class CrossSlotTests: XCTestCase {
         #endif
     }
 
+    private func valuesAfterTheStagedLockHasRotted() throws -> String {
+        let lastVote = prepare()
+        let leader = try XCTUnwrap(ring.nodes.hosts.first { $0.node?.replicator.replica(slots[1]).leadership != nil })
+        XCTAssertEqual(ask(lastVote, 0)?.mayHaveWritten, true)
+        leader.store.rot(SlotLock.name(in: slots[1]), in: slots[1], to: [0xFF])
+        _ = values
+        ring.nodes.run(for: .seconds(4))
+        return values
+    }
+
+    func test_stagedLock_thatRots_isRepairedAndCommitted() throws {
+        XCTAssertEqual(try valuesAfterTheStagedLockHasRotted(), "*2 new new")
+        #if DEFECTS
+            ring = DatabaseRing.split { $0.replication.defect = .abortCorruptLocks }
+            XCTAssertEqual(try valuesAfterTheStagedLockHasRotted(), "*2 new $-1")
+        #endif
+    }
+
     func test_reservation_isTakenByAnOlderTransactionAndAwaitedByAYoungerOne() {
         let (robbed, older) = (reserve(0, age: 5), reserve(0, age: 4))
         XCTAssertEqual(ask(.validate(robbed.version), 0), .refused(.interrupted))

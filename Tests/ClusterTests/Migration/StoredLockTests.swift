@@ -98,6 +98,8 @@ final class StoredLockTests: XCTestCase {
     private func rot(_ name: [UInt8], in index: Int, to bytes: [UInt8]) {
         // `OldFolders` gives the slots their leaders in turn.
         ring.nodes.hosts[index].store.rot(name, in: places[index].slot, to: bytes)
+        let notices = { self.ring.nodes.hosts[index].notices }
+        XCTAssertTrue(ring.nodes.run(until: { notices().contains { $0.contains("is mended") } }), "\(notices())")
     }
 
     func test_participantsLock_thatRotsBehindTheDecision_isRepairedAndCommitted() throws {
@@ -107,16 +109,6 @@ final class StoredLockTests: XCTestCase {
         assertResolved()
         XCTAssertEqual(values, [[1], [0]])
     }
-
-    #if DEFECTS
-        func test_mutant_thatAbortsARottenLock_tearsTheSwap() throws {
-            decideSwap()
-            try ring.start { $0.replication.defect = .abortCorruptLocks }
-            rot(SlotLock.name(in: places[1].slot), in: 1, to: [0xFF])
-            assertResolved()
-            XCTAssertEqual(values, [[1], [1]])
-        }
-    #endif
 
     func test_decision_thatRots_isRepairedAndAnnounced() throws {
         decideSwap()

@@ -147,7 +147,7 @@ final class TestHost: NodeHost, Replies {
         return found.count - before
     }
 
-    /// SETs, one behind the other as a pipeline has them.
+    /// SETs of one turn, each in an entry of its own. `SharedWriteTests` has those that share one.
     /// - Returns: how many this node has entered in its log.
     func writeTogether(
         _ pairs: [(key: [UInt8], value: [UInt8])], at consistency: Consistency = .quorum, token: UInt64
@@ -155,7 +155,10 @@ final class TestHost: NodeHost, Replies {
         let slots = Set(pairs.compactMap { node?.replicator.shard(of: Slot(key: $0.key)).firstSlot })
         let entered = { [unowned self] in slots.reduce(0) { $0 + Int(node?.replicator.replica($1).log.position.sequence ?? 0) } }
         let before = entered()
-        take(pairs.map { ($0.key, $0.value) }, at: consistency, token: token)
+        for (index, pair) in pairs.enumerated() {
+            take([(pair.key, pair.value)], at: consistency, token: token + UInt64(index))
+            node?.coordinator.runOwnWrites()
+        }
         return entered() - before
     }
 

@@ -13,7 +13,7 @@ package struct DefectHunt: Sendable {
     /// These have a plan in Tests/Plans, or tests in `DefectTests`, `SentReadsTests`, `ReachTests`, `CutTests`, `CatchUpTests`,
     /// `OneShardTests`, `EqualSlotsTests`, `GatewayTests`, `PatchReplicationTests`, `ProvisionalResponseTests`,
     /// `SharedWriteTests`, `LoadingTests`, `FullMemberTests`, `CrossSlotTests`, `ParallelCommitTests`, `CommitRouteTests`, `StandbyTests`,
-    /// `FollowerTests`, `StoredLockTests`, `RequestInFlightTests` and `DegradedNodeTests`.
+    /// `FollowerTests`, `RequestInFlightTests` and `DegradedNodeTests`.
     private static let shownElsewhere: Set<Defect> = [
         .hideDecisions, .forgetPendingRequests, .expireCorruptEntries, .confirmByAnybody, .neverRelay, .relayPastGaps,
         .confirmByGateways, .rememberGateways, .neverResendInTunnels, .publishBeforeGatewaysLink, .forgetCutsAtRestart,
