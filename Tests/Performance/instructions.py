@@ -115,7 +115,7 @@ def measure(ring, kinds, few, many, **flags):
 
 
 def measure_reference(ring: CountedRing, entry: CountedNode, names: dict[int, str]) -> dict[str, int]:
-    """Instructions of all nodes for a request of each load: the lesser of a second and a third run on the same keys.
+    """Instructions of all nodes for a request of each load: the least of at least two runs after a first on the same keys.
 
     A busy machine splits a pipeline over more turns, which only ever adds instructions. So a load above its limit gets further runs.
     """
