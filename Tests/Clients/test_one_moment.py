@@ -105,6 +105,14 @@ class OneMoment(unittest.TestCase):
         self.assertEqual([node.dbsize() for node in (client, *others)], [0, *counts])
         self.assertEqual(leader.ask('FLUSHALL', 'NOW'), ('-', b'ERR syntax error'))
 
+    def test_dbsize_in_cluster_mode_has_the_writes_that_were_just_answered(self):
+        ring = Ring(settings.binaries, 3, '-redis-cluster', '-fsync', 'always', storage='rocksdb')
+        self.addCleanup(ring.close)
+        clients = [self.enterContext(redis.Redis(*node.address)) for node in ring.nodes]
+        for turn in range(1, 300):
+            clients[turn % 3].mset({f'{turn}:{key}': 1 for key in ACCOUNTS})
+            self.assertEqual(sum(client.dbsize() for client in clients), turn * len(ACCOUNTS))
+
     def test_a_blocked_client_is_served_before_a_transaction_across_shards(self):
         pusher, waiter = self.client(), self.client(2).connection_pool.get_connection()
         for number, key in enumerate(ACCOUNTS[:12]):

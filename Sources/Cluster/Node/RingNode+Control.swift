@@ -56,7 +56,7 @@ extension RingNode {
         case .mayLeave(let node): completion(leaveConsent.mayLeave(node))
         case .departed(let proof): completion(departure.onProof(proof))
         case .command(let question) where question.command[0].elementsEqual("info".utf8):
-            service.provisional.afterCommits { [unowned self] in completion(.rows(answerCommand(question))) }
+            service.provisional.afterCommits { [unowned self] _ in completion(.rows(answerCommand(question))) }
         case .command(let question): completion(.rows(answerCommand(question)))
         }
     }

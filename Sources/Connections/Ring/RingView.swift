@@ -47,6 +47,8 @@ package protocol RingView: AnyObject {
     var slotsTargeted: Int { get }
     /// The keys of the slots that this node leads.
     var keysLed: KeyCounts { get }
+    /// Calls `read` once those counts include every write that has been answered so far, or with false after 0.2 s.
+    func afterCommits(_ read: @escaping (Bool) -> Void)
     /// Slots that changed and have not come to rest since.
     var slotsUnsettled: Int { get }
     /// The number of expired keys that this node has removed.

@@ -2,6 +2,7 @@ import TorcAdmin
 import TorcConnections
 import TorcCoordination
 import TorcInterface
+import TorcProtocol
 import TorcRedis
 import TorcRequests
 import TorcUV
@@ -163,6 +164,21 @@ extension RedisNode {
             ("ring_nodes_alive", "\(ring.nodes.count { ring.isAlive($0.node) })"), ("ring_replicas", "\(ring.replicas)"),
             ("keyspace_complete", redirects || census.countsAllSlots ? "1" : "0"),
         ]
+    }
+
+    /// A cluster client's DBSIZE. A write may be answered before this node's table has it.
+    func countingOwnKeys() -> any RedisJob {
+        let count: (inout RESPWriter) -> Void = { [unowned self] in $0.integer(Int64(clamping: ring?.keysLed.keys ?? 0)) }
+        func attempt(_ conversation: RedisConversation, left: Int) {
+            guard let ring = conversation.clients.ring else { return conversation.finish(count) }
+            guard left > 0 else { return conversation.fail(RedisFault(.busy("writes of this node wait for their majority"))) }
+            ring.afterCommits { [weak conversation] isComplete in
+                guard let conversation else { return }
+                if isComplete { conversation.finish(count) } else { attempt(conversation, left: left - 1) }
+            }
+        }
+        // Together about as long as a request may take.
+        return ClosureJob({ attempt($0, left: 8) }, inTransaction: count)
     }
 
     /// Covers the slots that this node leads, so the sum over all nodes counts each key once.

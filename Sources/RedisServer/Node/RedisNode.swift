@@ -120,7 +120,7 @@ package final class RedisNode {
         if let taken = try takeForRing(kind, command, of: conversation, &writer) { return taken }
         switch kind {
         // A cluster client adds up the nodes. Any other DBSIZE is a procedure.
-        case .databaseSize: writer.integer(Int64(clamping: ring?.keysLed.keys ?? 0))
+        case .databaseSize: return .job(countingOwnKeys())
         case .scan: return .job(ScanJob(try ScanRequest(command)))
         case .keys: return .job(KeysJob(command[1]))
         case .randomKey: return .job(RandomKeyJob())

@@ -39,7 +39,7 @@ extension RingNode {
 
     /// Calls `take` once the keys that are counted include those whose writes have been answered.
     package func requestStatus(_ take: @escaping (NodeStatus) -> Void) {
-        service.provisional.afterCommits { [unowned self] in
+        service.provisional.afterCommits { [unowned self] _ in
             statusTakers.append(take)
             requestEndOfTurn()
         }

@@ -42,7 +42,7 @@ package final class ProvisionalResponder: ReplicatorAccess {
 
     private var queues: [Queue] = []
     private var sent: [Sent] = []
-    private var waitingReads: Deque<(since: Instant, read: () -> Void)> = Deque()
+    private var waitingReads: Deque<(since: Instant, read: (Bool) -> Void)> = Deque()
     /// When `remindSlowMembers` has work.
     private(set) var nextReminderAt: Instant?
 
@@ -66,8 +66,9 @@ package final class ProvisionalResponder: ReplicatorAccess {
     }
 
     /// Runs `read` once the tables have every write that has been answered so far. It is for counts that pass no `ReadPath`.
-    package func afterCommits(_ read: @escaping () -> Void) {
-        if areCommitted(asOf: now) { read() } else { waitingReads.append((now, read)) }
+    /// - Parameter read: gets false if it runs without some of them, because they take too long.
+    package func afterCommits(_ read: @escaping (Bool) -> Void) {
+        if areCommitted(asOf: now) { read(true) } else { waitingReads.append((now, read)) }
     }
 
     /// Takes over a write that has just been appended, if its response can be provisional.
@@ -105,7 +106,9 @@ package final class ProvisionalResponder: ReplicatorAccess {
     func holdsBack(readFrom since: Instant) -> Bool { !areCommitted(asOf: since) && now.since(since) < Self.readWaitMax }
 
     private func runWaitingReads() {
-        while let first = waitingReads.first, !holdsBack(readFrom: first.since) { waitingReads.popFirst()?.read() }
+        while let first = waitingReads.first, !holdsBack(readFrom: first.since) {
+            waitingReads.popFirst()?.read(areCommitted(asOf: first.since))
+        }
     }
 
     private func respond(to queue: Queue) {
