@@ -110,7 +110,7 @@ package final class ShardService {
         flushMarkers = FlushMarkers(replicator, lockTable, keyspace, keyQueries, keyEvents, blockedClients, flushCollector)
         upkeep = UpkeepAgenda(replicator, keyspace, collector)
         accesses = AccessTracker(replicator)
-        sampler = VictimSampler(replicator, cold, keyspace, keyQueries, clearance, accesses)
+        sampler = VictimSampler(replicator, cold, keyspace, keyQueries, accesses, admitsEviction: clearance.admitsEviction)
         evictor = Evictor(replicator, keyspace, keyQueries, keyEvents, blockedClients, collector, upkeep, sampler)
         memory = MemoryLimits(replicator, config, cold, accesses, evictor)
         slotLocks = SlotLocks(

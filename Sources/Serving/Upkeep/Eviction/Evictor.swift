@@ -113,7 +113,7 @@ final class Evictor: ReplicatorAccess {
 
     // MARK: Measuring
 
-    func measure() -> [DatabaseUsage] { meter.measure(self) }
+    func measure() -> [DatabaseUsage] { meter.measure(keyspace, keyQueries, among: upkeep.needingUpkeep) }
 
     func noteRemoval(of name: [UInt8], _ entry: Entry, in slot: Slot) { meter.noteRemoval(of: name, entry, in: slot) }
 

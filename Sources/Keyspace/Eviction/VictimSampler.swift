@@ -1,7 +1,6 @@
 import TorcAdmin
 import TorcBase
 import TorcEngine
-import TorcKeyspace
 import TorcModel
 import TorcReplication
 import TorcStore
@@ -12,14 +11,14 @@ import TorcStore
 /// short runs from a few cursors that cycle through it. If few keys have a TTL, the store's expiry index finds them.
 ///
 /// Invariant: a returned key has no pending write, so the table holds its latest value.
-final class VictimSampler: ReplicatorAccess {
+package final class VictimSampler: ReplicatorAccess {
     private struct Cursors {
         var names: [[UInt8]?] = []
         var next: Int = 0
         var expiry: Timestamp = Timestamp(milliseconds: 0)
     }
 
-    static let sampleMin: Int = 32
+    package static let sampleMin: Int = 32
     private static let runLength: Int = 16
     private static let cursorsMax: Int = 8
     private static let keysPerCursor: UInt64 = 1_024
@@ -38,9 +37,9 @@ final class VictimSampler: ReplicatorAccess {
     private var histories: [Database: RankHistory] = [:]
 
     /// Since `beginStep`: one for each entry that was read from a slot that is partly on disk, and more for a large one.
-    private(set) var diskWork: Int = 0
+    package private(set) var diskWork: Int = 0
     /// Since `beginStep`: whether a sample has met a lock, a flush or cold keys with a ttl, so that a later one may find more.
-    private(set) var wasHindered: Bool = false
+    package private(set) var wasHindered: Bool = false
 
     // The sample that is being drawn.
     private var database: Database = .zero
@@ -50,26 +49,27 @@ final class VictimSampler: ReplicatorAccess {
     /// Keys below this version are flushed. Their `FlushMarker` counts them, so only the flush collector removes them.
     private var flushVersion: Version = .zero
 
-    let replicator: Replicator
+    package let replicator: Replicator
     private let cold: ColdReads
     private let keyspace: Keyspace
     private let keyQueries: KeyQueries
-    private let clearance: Clearance
     private let accesses: AccessTracker
+    /// False while a lock or a flush keeps eviction out of the slot.
+    private let admitsEviction: (Database, Slot) -> Bool
 
-    init(
-        _ replicator: Replicator, _ cold: ColdReads, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ clearance: Clearance,
-        _ accesses: AccessTracker
+    package init(
+        _ replicator: Replicator, _ cold: ColdReads, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ accesses: AccessTracker,
+        admitsEviction: @escaping (Database, Slot) -> Bool
     ) {
         (self.replicator, self.cold, self.keyspace, self.keyQueries) = (replicator, cold, keyspace, keyQueries)
-        (self.clearance, self.accesses) = (clearance, accesses)
+        (self.accesses, self.admitsEviction) = (accesses, admitsEviction)
     }
 
-    func beginStep() { (diskWork, wasHindered) = (0, false) }
+    package func beginStep() { (diskWork, wasHindered) = (0, false) }
 
     /// Up to `count` victims, the best first, each the best of about `samples` keys. A sample that was read in order may lie within a group of
     /// hot keys, so it is extended until its victims are among the better half of the database.
-    func victims(_ count: Int, samples: Int, in usage: DatabaseUsage, by policy: EvictionPolicy) -> [Victim] {
+    package func victims(_ count: Int, samples: Int, in usage: DatabaseUsage, by policy: EvictionPolicy) -> [Victim] {
         let size: Int = max(count * samples, Self.sampleMin)
         var candidates: [Victim] = sample(size, of: usage.database, by: policy)
         let count: Int = max(min(count, candidates.count / samples), 1)
@@ -90,7 +90,7 @@ final class VictimSampler: ReplicatorAccess {
     }
 
     /// About `count` distinct keys, the best victim first. Returns fewer or none if they are hard to find.
-    func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
+    package func sample(_ count: Int, of database: Database, by policy: EvictionPolicy) -> [Victim] {
         (self.database, self.policy, found, wasReadInOrder) = (database, policy, [], false)
         if database.slot == nil { weighSlots() }
         let diskWorkMax: Int = diskWork + Self.diskWorkPerSampleMax
@@ -99,7 +99,7 @@ final class VictimSampler: ReplicatorAccess {
             let before: Int = found.count
             flushVersion = keyspace.verifiedFlush(of: database, in: slot)?.version ?? .zero
             if flushVersion != .zero { wasHindered = true }
-            if clearance.admitsEviction(of: database, in: slot) { draw(from: slot) } else { wasHindered = true }
+            if admitsEviction(database, slot) { draw(from: slot) } else { wasHindered = true }
             if found.count == before { failuresLeft -= 1 }
             if diskWork >= diskWorkMax, found.count >= Self.costlySampleMin { break }
         }
