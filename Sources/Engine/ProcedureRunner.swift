@@ -23,6 +23,9 @@ package protocol ProcedureRunner: AnyObject {
     /// - Returns: how many it has removed; nil if the hash is damaged, and then nothing has changed.
     func removeExpiredFields(of entry: DraftEntry, in draft: Draft, countMax: Int) -> Int?
 
+    /// The score of each member in a set or sorted set, or NaN if it is missing. Empty if the key is neither, or is damaged.
+    func scores(of members: [[UInt8]], at entry: DraftEntry, in draft: Draft) -> [Double]
+
     /// The keys that the procedure's commands and scripts declare.
     func declaredKeys(of procedure: Procedure, in layout: DatabaseLayout) -> [(key: [UInt8], database: Database)]
 

@@ -70,6 +70,10 @@ package final class CommandRunner: ProcedureRunner {
         context(on: draft).removeExpiredFields(of: entry, countMax: countMax)
     }
 
+    package func scores(of members: [[UInt8]], at entry: DraftEntry, in draft: Draft) -> [Double] {
+        context(on: draft).scores(of: members, at: entry)
+    }
+
     private func context(on draft: Draft) -> Context {
         let context: Context = editing.flatMap { $0.draft === draft ? $0 : nil } ?? Context(on: draft)
         editing = context

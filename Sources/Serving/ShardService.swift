@@ -144,8 +144,8 @@ package final class ShardService {
             replicator, lockTable, runState, cold, clearance, evictor, memory, reservations, keyLocks, writeSets, executor)
         voter = Voter(
             replicator, runState, responder, lockDrain, cold, clearance, heldReads, reservations, votes, keyLocks, writeSets,
-            executor, backupCuts, partRunner)
-        surveyor = Surveyor(replicator, keyspace, keyQueries, writeSets)
+            executor, backupCuts, partRunner, longParts)
+        surveyor = Surveyor(replicator, runState, keyspace, keyQueries, writeSets)
         participant = Participant(
             replicator, lockTable, responder, cold, keyspace, watchHistory, heldReads, accesses, memory, slotLocks, reservations,
             keyLocks, writeSets, backupCuts, voter, surveyor)

@@ -80,6 +80,12 @@ final class FetchedRing {
             .map { .init(name: $0, entry: nil) }
         case .census(let database):
             answer.census = .init(keys: UInt64(table.keys.count { Database(of: $0, in: slot) == database }), bytes: 0)
+        case .members(let members, let key):
+            let draft = Draft { entry, draft in if let found = table[Array(entry.name)] { draft.fill(entry, with: found) } }
+            draft.begin(.zero, in: slot, at: now)
+            answer.scores = runner.scores(of: members, at: draft.entry(key), in: draft).map(\.bitPattern)
+            draft.end()
+            cost.bytes += members.reduce(0) { $0 + $1.count + 8 }
         }
         cost.slots.insert(slot.index)
         cost.bytes += (answer.items + answer.walked).reduce(0) { $0 + $1.name.count + ($1.entry?.value.count ?? 0) }

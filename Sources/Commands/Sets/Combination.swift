@@ -13,6 +13,9 @@ struct Combination {
         func hash(into hasher: inout Hasher) { hasher.combine(bytes: bytes) }
     }
 
+    /// How many members a command with a LIMIT has other shards look up at once.
+    private static let needlessLookupsMax: Int = 1_024
+
     private let context: Context
     private let operation: Operation
     /// At least one.
@@ -52,7 +55,7 @@ struct Combination {
     /// Not of a union.
     func count(upTo limit: Int) throws(RedisFault) -> Int {
         var count = 0
-        try filter { _, _ in
+        try filter(mayStop: limit > 0) { _, _ in
             count += 1
             return count != limit
         }
@@ -82,13 +85,24 @@ struct Combination {
     }
 
     /// The members of one source that are in all others, or in none.
-    private func filter(_ body: (Bytes, Double) -> Bool) throws(RedisFault) {
-        let sources = operation == .difference ? sources : smallestFirst
-        try sources[0].operand.walk { member, score throws(RedisFault) in
-            var score = orZero(score * sources[0].weight)
+    /// - Parameter mayStop: true if the first few may be enough.
+    private func filter(mayStop: Bool = false, _ body: (Bytes, Double) -> Bool) throws(RedisFault) {
+        let sources: [Source] = operation == .difference ? sources : smallestFirst
+        var (known, index): ([[Double]?], Int) = ([], -1)
+        if context.draft.scope == .allSlots, !mayStop || sources[0].count <= Self.needlessLookupsMax {
             for other in sources.dropFirst() {
+                known.append(try other.operand.scoresAtLeader(ofMembersOf: sources[0].operand, context))
+            }
+        }
+        try sources[0].operand.walk { member, score throws(RedisFault) in
+            var score: Double = orZero(score * sources[0].weight)
+            index += 1
+            for (number, other) in sources.dropFirst().enumerated() {
                 try context.spend()
-                let found = try other.operand.score(of: member)
+                let found: Double? =
+                    if !known.isEmpty, let score = known[number]?[index] { score.isNaN ? nil : score } else {
+                        try other.operand.score(of: member)
+                    }
                 guard (found == nil) == (operation == .difference) else { return true }
                 if let found { score = aggregated(score, found * other.weight) }
             }

@@ -12,6 +12,8 @@ package final class CrossSlotView: SlotView {
     private static let scanPagesMin: Int = 6
     /// A scan that waits for its pages fetches all of them once it has used one page for this many of their bytes.
     private static let bytesPerUsedPage: UInt64 = 128 << 10
+    /// Leaders do a round's lookups at once, and the transaction keeps them all.
+    package static let lookupsMax: Int = 16_384
     /// No entry or ticket has it.
     private static let draftVersion: Version = Version(rawValue: 1)
 
@@ -35,6 +37,8 @@ package final class CrossSlotView: SlotView {
     private var readAhead: Set<Draft.PageOwner> = []
     private var accessed: Set<UnsafeMutablePointer<DraftEntry.Cell>> = []
     private var isInspecting: Bool = false
+    /// The members that all runs so far have had looked up.
+    private var lookupCount: Int = 0
     private var draws: UInt64 = 0
     private(set) var hasOverrun: Bool = false
     /// True if a command that adds data has been let through.
@@ -152,6 +156,32 @@ package final class CrossSlotView: SlotView {
         let collection: Draft.PageOwner = Draft.PageOwner(id: id, slot: slot)
         let used: Int = usedPages[collection]?.count ?? 0
         return used >= Self.scanPagesMin && readAhead.insert(collection).inserted ? 2 * used : 0
+    }
+
+    /// Whether the key's leader has the collection as this run sees it, and the run lacks some of its pages.
+    package func isAtLeader(_ key: DraftEntry) -> Bool {
+        guard let id = key.head?.id, case let collection = Draft.PageOwner(id: id, slot: key.slot) else { return false }
+        return fetched.collections[collection]?.hasAllPages == false
+            && !([key] + usedPages[collection, default: []]).contains { $0.cell.pointee.state.isChanged }
+    }
+
+    /// Has the leader look members up, instead of sending a page for each. A guess finds none.
+    /// - Returns: as `ProcedureRunner.scores`; nil if the pages have to be fetched after all.
+    /// - Precondition: `isAtLeader(key)`.
+    package func scores(of members: [[UInt8]], at key: DraftEntry) -> [Double]? {
+        let walks: [SlotFetch.Walk] = stride(from: 0, to: members.count, by: SlotFetch.Walk.membersMax).map {
+            .members(Array(members[$0...].prefix(SlotFetch.Walk.membersMax)), of: Array(key.name))
+        }
+        let missing: [SlotFetch.Walk] = walks.filter { fetched.scores[$0] == nil }
+        guard missing.isEmpty || lookupCount + members.count <= Self.lookupsMax else { return nil }
+        if !missing.isEmpty { lookupCount += members.count }
+        let bytes: Int = members.reduce(0) { $0 + $1.count } / max(walks.count, 1)
+        guard
+            missing.isEmpty
+                || fetch({ for walk in missing { miss(Misses.Survey(walk: walk, indices: key.slot.indices, bytes: bytes)) } })
+        else { return members.map { _ in .nan } }
+        let scores: [Double] = walks.flatMap { fetched.scores[$0] ?? [] }
+        return scores.count == members.count ? scores : nil
     }
 
     /// A guess gets the head back, so that it goes on to the next collection.

@@ -37,6 +37,7 @@ final class FetchedSlots {
     private(set) var listings: [[UInt8]: Listing] = [:]
     private(set) var censuses: [Database: FetchAnswer.Census] = [:]
     private var arrivingCensuses: [Database: FetchAnswer.Census] = [:]
+    private(set) var scores: [SlotFetch.Walk: [Double]] = [:]
     /// Of single slots. A span's ticket stands for none of its slots.
     private(set) var tickets: [Slot: Version] = [:]
     private(set) var brokenWatches: Set<SlotFetch.Watch> = []
@@ -61,6 +62,7 @@ final class FetchedSlots {
                     .append(name)
             }
         case .census(let database): arrivingCensuses[database, default: .empty].add(answer.census ?? .empty)
+        case .members(let members, let key): scores[.members(members, of: key)] = answer.scores.map(Double.init(bitPattern:))
         }
     }
 
@@ -73,6 +75,7 @@ final class FetchedSlots {
                 }
             case .keys(let prefix): listings[prefix, default: Listing()].complete(survey.indices)
             case .census(let database): censuses[database] = arrivingCensuses[database] ?? .empty
+            case .members: break
             }
         }
     }

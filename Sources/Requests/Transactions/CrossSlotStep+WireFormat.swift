@@ -96,6 +96,9 @@ extension SlotFetch: WireFormat {
             writer.write(UInt8(3))
             writer.write(database.number)
             writer.write(database == .zeroInOneSlot)
+        case .members(let members, let key):
+            writer.write(UInt8(4))
+            writer.write(keys: members + [key])
         }
         for flag in [isShared, locksSlot, runsScript, wantsUses, isInspection, isOfWokenClient, span != nil] {
             writer.write(flag)
@@ -120,6 +123,10 @@ extension SlotFetch: WireFormat {
         case 3:
             let database: Database = Database(number: try reader.readUInt8())
             walk = .census(try reader.readBool() ? DatabaseLayout.single.resolve(database) : database)
+        case 4:
+            let names: [[UInt8]] = try reader.readKeys()
+            guard let key = names.last, names.count <= Walk.membersMax + 1 else { throw .invalid("members") }
+            walk = .members(names.dropLast(), of: key)
         default: throw .invalid("walk")
         }
         (isShared, locksSlot, runsScript) = try (reader.readBool(), reader.readBool(), reader.readBool())
@@ -155,6 +162,7 @@ extension FetchAnswer: WireFormat {
         writer.write(items)
         writer.write(walked)
         writer.write(after)
+        writer.write(scores)
         writer.write(census != nil)
         if let census {
             writer.write(census.keys)
@@ -177,6 +185,7 @@ extension FetchAnswer: WireFormat {
         items = try reader.readArray(elementBytesMin: 6)
         walked = try reader.readArray(elementBytesMin: 6)
         after = try reader.readOptionalKey()
+        scores = try reader.readArray(elementBytesMin: 8)
         if try reader.readBool() { census = try Census(keys: reader.readUInt64(), bytes: reader.readUInt64()) }
         for index in items.indices where try reader.readBool() {
             items[index].use = try KeyUse(idleMilliseconds: reader.readUInt64(), frequency: reader.readUInt8())

@@ -48,6 +48,8 @@ package struct FetchAnswer: Equatable, Sendable {
     /// Where it goes on; nil if it has ended.
     package var after: [UInt8]?
     package var census: Census?
+    /// The bit pattern of each member's score, or of NaN if it is missing.
+    package var scores: [UInt64] = []
 
     package init(position: Version, time: Timestamp) { (self.position, self.time) = (position, time) }
 }

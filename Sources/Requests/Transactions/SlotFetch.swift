@@ -17,6 +17,11 @@ package struct SlotFetch: Equatable, Sendable {
         case keys(prefix: [UInt8])
         /// Only their number and size are wanted.
         case census(Database)
+        /// Members of a set or sorted set that the transaction has locked. Only their scores are wanted.
+        case members([[UInt8]], of: [UInt8])
+
+        /// A leader looks them up within one turn.
+        package static let membersMax: Int = 512
     }
 
     /// Those slots of a shard whose indices lie in a range. They get a reservation of their own, which covers all their keys.

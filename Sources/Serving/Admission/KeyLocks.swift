@@ -160,7 +160,7 @@ extension SlotFetch {
     fileprivate var claimsSlot: Bool {
         switch walk {
         case .keys, .census: true
-        case .pages, nil: locksSlot || span != nil
+        case .pages, .members, nil: locksSlot || span != nil
         }
     }
 

@@ -12,12 +12,14 @@ final class Surveyor: ReplicatorAccess {
     private static let namesPerSpanMax: Int = 2_048
 
     let replicator: Replicator
+    private let runState: RunState
     private let keyspace: Keyspace
     private let keyQueries: KeyQueries
     private let writeSets: WriteSets
 
-    init(_ replicator: Replicator, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ writeSets: WriteSets) {
+    init(_ replicator: Replicator, _ runState: RunState, _ keyspace: Keyspace, _ keyQueries: KeyQueries, _ writeSets: WriteSets) {
         (self.replicator, self.keyspace, self.keyQueries, self.writeSets) = (replicator, keyspace, keyQueries, writeSets)
+        self.runState = runState
     }
 
     func walk(_ fetch: SlotFetch, in slot: Slot, of replica: Replica, to answer: inout FetchAnswer) {
@@ -35,6 +37,9 @@ final class Surveyor: ReplicatorAccess {
                 _ = addKeys(withPrefix: prefix, after: fetch.after, in: slot, on: view, to: &answer)
             }
         case .census(let database): answer.census = census(of: database, in: replica, on: view)
+        case .members(let members, let key):
+            answer.scores =
+                runState.runner?.scores(of: members, at: view.draft.entry(key), in: view.draft).map(\.bitPattern) ?? []
         }
     }
 
