@@ -486,6 +486,8 @@ package enum Defect: String, CaseIterable, Sendable {
     case expireCorruptEntries = "expire-corrupt-entries"
     /// A corrupt lock is aborted instead of being repaired.
     case abortCorruptLocks = "abort-corrupt-locks"
+    /// A part that runs in slices locks no key meanwhile.
+    case runLongPartsUnlocked = "run-long-parts-unlocked"
     /// A long command goes on after its copy was found corrupt and repaired.
     case resumeLongCommandsAfterRepair = "resume-long-commands-after-repair"
     /// The source of a repair sends records without verifying their checksums.

@@ -22,6 +22,7 @@ extension ShardService: ReplicationDelegate {
 
     package func onSuspend(of replica: Replica) {
         longCommands.onSuspend(of: replica)
+        longParts.cancel { replica.holds($0.request.slot) }
         for read in readPath.withdrawReads(of: replica) { admission.dispatch(read.request, from: read.origin) }
         admission.resume(replica)
     }

@@ -47,7 +47,7 @@ extension ShardService {
         if keyEvents.hasUnpublishedEvents { return replicator.now }
         return replicator.nextTurnAt.orEarlier(nextFlushStepAt).orEarlier(evicts ? evictor.nextStepAt : nil)
             .orEarlier(collector.nextStepAt).orEarlier(slotLocks.nextStepAt).orEarlier(longCommandQueue.nextStepAt)
-            .orEarlier(provisional.nextReminderAt)
+            .orEarlier(longParts.nextStepAt).orEarlier(provisional.nextReminderAt)
     }
 
     /// Does the upkeep that is due, and sends and stores all that the turn has produced.
@@ -58,6 +58,7 @@ extension ShardService {
         if isDue(collector.nextStepAt) { collector.step() }
         if isDue(slotLocks.nextStepAt) { lockResolver.resolveLocks() }
         if isDue(longCommandQueue.nextStepAt), longCommands.step() { admission.resumeBlocked() }
+        if isDue(longParts.nextStepAt) { voter.stepLongParts() }
         if keyEvents.hasUnpublishedEvents { keyEvents.publish() }
         if isDue(provisional.nextReminderAt) { provisional.remindSlowMembers() }
         if blockedClients.hasDeferred, !waitingRequests.blockedShards.isEmpty { blockedClients.retryDeferred() }

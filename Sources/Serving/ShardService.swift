@@ -66,6 +66,7 @@ package final class ShardService {
     let mirror: Mirror
     package let storedCommits: StoredCommits
     let partRunner: PartRunner
+    let longParts: LongParts
     let voter: Voter
     let surveyor: Surveyor
     let participant: Participant
@@ -142,6 +143,7 @@ package final class ShardService {
         storedCommits = StoredCommits(replicator, config, responder, keyspace, clearance, slotLocks, reservations, writeSets)
         partRunner = PartRunner(
             replicator, lockTable, runState, cold, clearance, evictor, memory, reservations, keyLocks, writeSets, executor)
+        longParts = LongParts(replicator, config, runState, blockedClients, reservations, keyLocks, writeSets, partRunner)
         voter = Voter(
             replicator, runState, responder, lockDrain, cold, clearance, heldReads, reservations, votes, keyLocks, writeSets,
             executor, backupCuts, partRunner, longParts)

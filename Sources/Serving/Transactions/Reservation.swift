@@ -16,7 +16,7 @@ final class Reservation {
     let ticket: Version
     let owner: TransactionID
     let coordinator: NodeID
-    let since: Instant
+    var since: Instant
     private(set) var heardAt: Instant
     private(set) var isPrepared: Bool = false
     /// True once its coordinator has said that the transaction has much work to do. Its votes are then left alone while it is active.

@@ -60,22 +60,22 @@ package final class Reservations: ReplicatorAccess {
             if known.owner == fetch.owner, !known.isPrepared, known.otherSlots == nil { return known }
         }
         replicator.check(lockTable.longCommand(at: slot) == nil, "no reservation begins under a long command")
-        let coordinator: NodeID = replicator.peers[origin]?.member?.node ?? me.node
         let others: [Slot]? = fetch.span.map { span in replica.slots.filter { span.indices.contains($0.index) && $0 != slot } }
         return add(
-            Reservation(issueTicket(in: replica), in: slot, and: others, for: fetch.owner, at: coordinator, now: now), replica)
+            Reservation(issueTicket(in: replica), in: slot, and: others, for: fetch.owner, at: node(of: origin), now: now),
+            replica)
     }
 
     /// Locks the keys of a part of a parallel commit.
     /// - Precondition: no other reservation conflicts with them.
-    func reserve(_ intent: Vote.Intent, in anchor: Slot, for owner: TransactionID, at coordinator: NodeID, isShared: Bool)
+    func reserve(_ intent: Vote.Intent, in anchor: Slot, for owner: TransactionID, from origin: Origin, isShared: Bool)
         -> Reservation
     {
         let replica: Replica = replica(anchor)
         let ticket: Version = intent.stagedUnder ?? issueTicket(in: replica)
         let held: Reservation = Reservation(
             ticket, in: intent.slots.first ?? anchor, and: Array(intent.slots.dropFirst()), for: owner,
-            at: coordinator, now: now)
+            at: node(of: origin), now: now)
         if intent.flush == nil { held.lock(hashes: intent.keys, isShared: isShared) } else { held.lock(nil, isShared: false) }
         return add(held, replica)
     }
@@ -87,6 +87,8 @@ package final class Reservations: ReplicatorAccess {
         held.lock(names, isShared: false)
         held.onPrepared()
     }
+
+    private func node(of origin: Origin) -> NodeID { replicator.peers[origin]?.member?.node ?? me.node }
 
     private func add(_ new: Reservation, _ replica: Replica) -> Reservation {
         lockTable.add(new, replica)

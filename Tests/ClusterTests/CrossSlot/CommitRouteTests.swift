@@ -86,6 +86,43 @@ final class CommitRouteTests: XCTestCase {
         XCTAssertEqual(ring.run(text), ":1 +OK *1 short")
     }
 
+    func test_smallOperand_isLookedUpAtTheLeaderOfALargeOne() {
+        let (few, set, sorted) = (apart[0], apart[1], apart[2])
+        let members = (0..<40_000).map { "member-of-a-large-set-\($0)" }
+        let wanted = stride(from: 0, to: members.count, by: 50).map { members[$0] }
+        ring.run("sadd \(few) none " + wanted.joined(separator: " "))
+        ring.run("sadd \(set) " + members.joined(separator: " "))
+        ring.run("zadd \(sorted) " + members.enumerated().map { "\($0) \($1)" }.joined(separator: " "))
+        let cases = [
+            ("sintercard 2 \(few) \(set)", ":800"), ("sdiff \(few) \(set)", "*1 none"),
+            ("zinterstore \(together[1]) 3 \(few) \(set) \(sorted); zscore \(together[1]) \(wanted[799])", ":800 39952"),
+        ]
+        for (text, reply) in cases {
+            XCTAssertLessThan(ring.bytes { XCTAssertEqual(ring.run(text, from: few), reply) }, 400_000, text)
+        }
+        // The leader does not have the transaction's own changes.
+        XCTAssertEqual(ring.run("srem \(set) \(wanted[3]); sdiff \(few) \(set); sadd \(set) none").count { $0 == " " }, 4)
+        let rescored = "zadd \(sorted) 151 \(wanted[3]); zinterstore \(few) 2 \(few) \(sorted); zscore \(few) \(wanted[3])"
+        XCTAssertEqual(ring.run(rescored), ":0 :800 152")
+    }
+
+    func test_localBundles_ofOneTurn_takeOneEntryInEachShard_andWaitForNoOther() {
+        let groups = Dictionary(grouping: Self.keys) { ring.replica(of: $0).shard }.values.filter { $0.count > 1 }
+        let positions = groups.map { ring.replica(of: $0[0]).log.position.sequence }
+        let texts = groups.flatMap { Array(repeating: "incr \($0[0]); incr \($0[1])", count: 3) }
+        ring.ring.nodes.turn(ring.host) { node in
+            for (token, text) in zip(UInt64(1)..., texts) {
+                let slot = SplitRing.slot(String(text.dropFirst(5).prefix { $0 != ";" }))
+                node.coordinator.submit(
+                    .procedure(ring.transaction(text)), key: [], slot: slot, consistency: .quorum, token: token)
+            }
+        }
+        ring.ring.nodes.run(for: .seconds(1))
+        XCTAssertGreaterThan(groups.count, 1)
+        XCTAssertEqual(groups.map { ring.replica(of: $0[0]).log.position.sequence }, positions.map { $0 + 1 })
+        XCTAssertEqual(DatabaseRing.text(of: ring.host.answers[3]), ":3 :3")
+    }
+
     func test_largeTransaction_takesSeveralVotesInAShard() {
         ring = SplitRing(keys: Self.keys) { $0.serving.voteChangesMax = 2 }
         let pairs = Self.keys.map { "\($0) \($0)" }.joined(separator: " ")

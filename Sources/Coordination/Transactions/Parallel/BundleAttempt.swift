@@ -12,6 +12,8 @@ final class BundleAttempt {
         case lost
         /// Nothing was done, and the commands need the general route.
         case unfit
+        /// Nothing was done, because a command needs the time that it gets only in an attempt that locks first.
+        case overran
         case failed(Outcome)
     }
 
@@ -56,6 +58,7 @@ final class BundleAttempt {
             switch end {
             case .done: onEnd(.done(outcomes()))
             case .lost: onEnd(.lost)
+            case .unfit(.refused(.procedureTooSlow)): onEnd(.overran)
             case .unfit: onEnd(.unfit)
             case .failed(let outcome), .repeated(let outcome): onEnd(.failed(outcome))
             }

@@ -7,7 +7,8 @@ import TorcServing
 /// Groups the bundles of this node's clients into transactions, and retries those that lose a conflict.
 ///
 /// A transaction costs each of its shards two log entries, however many commands it has. So the bundles that arrive while one is
-/// under way wait a moment, and go together.
+/// under way wait a moment, and go together. A **local** bundle, which keeps to one shard, costs one entry and leaves no key locked. So it
+/// waits only for the end of the turn.
 package final class BundleScheduler: CoordinatorPart {
     private struct Request {
         let bundle: CommandBundle
@@ -24,13 +25,14 @@ package final class BundleScheduler: CoordinatorPart {
         /// It stays the same in all attempts, so that a transaction that keeps losing becomes the oldest.
         let age: Timestamp
         let slots: SlotSet
+        let isLocal: Bool
         var attempt: BundleAttempt?
         var attemptCount: Int = 0
         var renewedAt: Instant
         var isDelayed: Bool = false
 
-        init(of requests: [Request], since: Instant, age: Timestamp) {
-            (self.requests, self.since, self.age, renewedAt) = (requests, since, age, since)
+        init(of requests: [Request], isLocal: Bool, since: Instant, age: Timestamp) {
+            (self.requests, self.isLocal, self.since, self.age, renewedAt) = (requests, isLocal, since, age, since)
             var slots: SlotSet = SlotSet()
             for request in requests { for slot in request.bundle.slots { slots.insert(slot) } }
             self.slots = slots
@@ -54,6 +56,7 @@ package final class BundleScheduler: CoordinatorPart {
 
     private var reads: [Request] = []
     private var writes: [Request] = []
+    private var local: [ShardID: [Request]] = [:]
     /// Oldest first.
     private var running: [Transaction] = []
     private var contendedUntil: Instant = .zero
@@ -77,13 +80,28 @@ package final class BundleScheduler: CoordinatorPart {
         let request: Request = Request(
             bundle: bundle, token: token, consistency: consistency,
             mayShare: mayShare && consistency != .all && bundle.watches.isEmpty, since: replicator.now, onOutcome: onOutcome)
-        if bundle.isWrite { writes.append(request) } else { reads.append(request) }
         dueAt = replicator.now
+        if let shard = onlyShard(of: bundle) { return local[shard, default: []].append(request) }
+        if bundle.isWrite { writes.append(request) } else { reads.append(request) }
+    }
+
+    /// Nil also if the bundle is likely to wait for locks, for which it is better off in a large group.
+    private func onlyShard(of bundle: CommandBundle) -> ShardID? {
+        let (replica, hot): (Replica, SlotSet) = (replicator.replica(bundle.slots[0]), coordinator.crossSlot.hotSlots.all)
+        guard replicator.now >= contendedUntil, bundle.slots.allSatisfy({ replica.holds($0) && !hot.contains($0) }) else {
+            return nil
+        }
+        return running.contains { !$0.isLocal && bundle.slots.contains(where: $0.slots.contains) } ? nil : replica.shard
     }
 
     func startDue() {
         guard dueAt.map({ $0 <= replicator.now }) == true else { return }
         dueAt = nil
+        for (_, requests) in exchange(&local, with: [:]).sorted(by: { $0.key < $1.key }) {
+            for var rest in [requests.filter { !$0.bundle.isWrite }, requests.filter(\.bundle.isWrite)] {
+                while !rest.isEmpty { rest = start(from: rest, avoiding: nil) }
+            }
+        }
         if mayStart(isWrite: true) { writes.insert(contentsOf: start(from: exchange(&writes, with: [])), at: 0) }
         if mayStart(isWrite: false) { reads.insert(contentsOf: start(from: exchange(&reads, with: [])), at: 0) }
         if !reads.isEmpty || !writes.isEmpty { dueAt = dueAt ?? replicator.now + Self.gatherTimes.lowerBound }
@@ -125,7 +143,7 @@ package final class BundleScheduler: CoordinatorPart {
 
     private func mayStart(isWrite: Bool) -> Bool {
         !(isWrite ? writes : reads).isEmpty
-            && running.last { $0.isWrite == isWrite }.map { elapsed($0.since) >= gatherTime } != false
+            && running.last { $0.isWrite == isWrite && !$0.isLocal }.map { elapsed($0.since) >= gatherTime } != false
     }
 
     /// - Returns: the requests that wait on.
@@ -133,7 +151,7 @@ package final class BundleScheduler: CoordinatorPart {
         // A write that has waited long is passed by no other, and no longer yields to reads.
         let isOverdue: Bool = elapsed(waiting[0].since) >= Self.overlapTime
         var busy: SlotSet = SlotSet()
-        for other in running where waiting[0].bundle.isWrite && elapsed(other.since) < Self.overlapTime {
+        for other in running where waiting[0].bundle.isWrite && !other.isLocal && elapsed(other.since) < Self.overlapTime {
             if other.isWrite || !isOverdue { busy.formUnion(other.slots) }
         }
         if isOverdue, waiting[0].bundle.slots.contains(where: busy.contains) { return waiting }
@@ -142,13 +160,19 @@ package final class BundleScheduler: CoordinatorPart {
             $0.isWrite == waiting[0].bundle.isWrite && isHot($0) && elapsed($0.since) < HotSlots.patience
         }
         if isHotGroupRunning { busy.formUnion(coordinator.crossSlot.hotSlots.all) }
+        return start(from: waiting, avoiding: busy)
+    }
+
+    /// Starts one group, and the requests that share nothing.
+    /// - Parameter busy: nil for local bundles.
+    private func start(from waiting: [Request], avoiding busy: SlotSet?) -> [Request] {
         var (group, alone, rest): ([Request], [Request], [Request]) = ([], [], [])
         var (count, size): (Int, Int) = (0, 0)
         for request in waiting {
             let bundle: CommandBundle = request.bundle
             let fits: Bool =
                 count + bundle.slots.count <= Self.groupCommandsMax && size + bundle.commands.size <= Self.groupBytesMax
-            if !fits && !group.isEmpty || !busy.isEmpty && bundle.slots.contains(where: busy.contains) {
+            if !fits && !group.isEmpty || busy.map({ !$0.isEmpty && bundle.slots.contains(where: $0.contains) }) == true {
                 rest.append(request)
             } else if request.mayShare {
                 group.append(request)
@@ -157,13 +181,14 @@ package final class BundleScheduler: CoordinatorPart {
                 alone.append(request)
             }
         }
-        if !group.isEmpty { begin(group) }
-        for request in alone { begin([request], locksFirst: true) }
+        if !group.isEmpty { begin(group, isLocal: busy == nil) }
+        for request in alone { begin([request], isLocal: busy == nil, locksFirst: true) }
         return rest
     }
 
-    private func begin(_ requests: [Request], locksFirst: Bool = false) {
-        let transaction: Transaction = Transaction(of: requests, since: replicator.now, age: replicator.wallTime)
+    private func begin(_ requests: [Request], isLocal: Bool = false, locksFirst: Bool = false) {
+        let transaction: Transaction = Transaction(
+            of: requests, isLocal: isLocal, since: replicator.now, age: replicator.wallTime)
         running.append(transaction)
         attempt(transaction, locksFirst: locksFirst || replicator.now < contendedUntil)
     }
@@ -183,6 +208,7 @@ package final class BundleScheduler: CoordinatorPart {
     }
 
     private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
+        if case .overran = end { return attempt(transaction, locksFirst: true) }
         let time: Duration = elapsed(transaction.since)
         if case .lost = end, coordinator.crossSlot.mayRetry(afterAttempts: transaction.attemptCount, in: time) {
             contendedUntil = replicator.now + Self.contentionTime
@@ -192,7 +218,9 @@ package final class BundleScheduler: CoordinatorPart {
         }
         let (requests, attempt): ([Request], BundleAttempt?) = (transaction.requests, transaction.attempt)
         running.removeAll { $0 === transaction }
-        gatherTime = min(max((gatherTime * 3 + time / 2) / 4, Self.gatherTimes.lowerBound), Self.gatherTimes.upperBound)
+        if !transaction.isLocal {
+            gatherTime = min(max((gatherTime * 3 + time / 2) / 4, Self.gatherTimes.lowerBound), Self.gatherTimes.upperBound)
+        }
         if dueAt != nil { dueAt = replicator.now }
         conclude(requests, end, of: attempt)
     }
@@ -216,7 +244,7 @@ package final class BundleScheduler: CoordinatorPart {
             if !others.isEmpty { begin(others, locksFirst: true) }
         // One bundle must not send the others down the general route.
         case .unfit where requests.count > 1: for request in requests { begin([request], locksFirst: true) }
-        case .unfit: requests[0].onOutcome(.refused(.otherSlot))
+        case .unfit, .overran: requests[0].onOutcome(.refused(.otherSlot))
         case .lost: for request in requests { request.onOutcome(.busy("other transactions kept taking the keys of this one")) }
         case .failed(let outcome): for request in requests { request.onOutcome(outcome) }
         }

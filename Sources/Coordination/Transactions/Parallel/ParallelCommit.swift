@@ -258,10 +258,15 @@ final class ParallelCommit {
     // MARK: Ending
 
     /// Ends the attempt as unfit, unless all its votes have been sent.
-    func withdraw() { if mayAbort { giveUp(at: 0, after: .refused(.procedureTooSlow)) } }
+    func withdraw() {
+        guard mayAbort, let onEnd = onEnd.take() else { return }
+        releaseParts()
+        onEnd(.unfit(.refused(.otherSlot)))
+    }
 
     private func giveUp(at index: Int, after outcome: Outcome) {
-        participants[index].hasRefused = outcome == .refused(.interrupted) || outcome == .refused(.otherSlot)
+        participants[index].hasRefused = [.refused(.interrupted), .refused(.otherSlot), .refused(.procedureTooSlow)].contains(
+            outcome)
         let onEnd: ((End) -> Void)? = onEnd.take()
         releaseParts()
         // A script may be what has killed the leader. The general route limits how often it is run again.

@@ -4,7 +4,7 @@ import TorcModel
 /// What a shard is asked during a parallel commit (docs/design/cross-slot.md#parallel-commit). A request id names one attempt.
 ///
 /// A part that cannot go ahead is refused for good: with `interrupted` if another attempt may succeed, and with `otherSlot` if its
-/// commands need the general route.
+/// commands need the general route. A `prepare` gets `procedureTooSlow` if they need more time, which only a `run` gives them.
 package enum BundleStep: Equatable, Sendable {
     /// A reservation under which a transaction has fetched, and what it changes in that slot.
     package struct Holding: Equatable, Sendable {

@@ -42,6 +42,12 @@ final class ProcedureView: SlotView {
     var slot: Slot { draft.slot }
     var replica: Replica { replicator.replica(slot) }
 
+    /// Prepares it for the next of the requests that share its draft.
+    func advance(to slot: Slot) {
+        draft.reanchor(at: slot)
+        (batch.bytes, mayLeaveReplyUnlogged) = (0, false)
+    }
+
     func draw() -> UInt64 { replicator.random.next() }
     var isTurnLong: Bool { sources.runState.isTurnLong() }
     func noteOverrun() { if !isOfCopy { sources.runState.noteOverrun(in: slot) } }

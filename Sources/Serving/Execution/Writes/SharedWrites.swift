@@ -85,7 +85,7 @@ package final class SharedWrites: ReplicatorAccess {
             isOpen || open(replica, at: request.slot, first: id, from: origin)
         else { return false }
         let view: ProcedureView = writeSets.view
-        writeSets.advance(to: request.slot)
+        view.advance(to: request.slot)
         guard let answer = compute(request, as: id, on: view, replica) else {
             if !isOpen { end() }
             return false

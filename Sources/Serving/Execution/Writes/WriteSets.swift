@@ -67,13 +67,6 @@ package final class WriteSets: ReplicatorAccess {
         return view
     }
 
-    /// Prepares the view for the next of the requests that share its draft.
-    func advance(to slot: Slot) {
-        let view: ProcedureView = view
-        view.draft.reanchor(at: slot)
-        (view.batch.bytes, view.mayLeaveReplyUnlogged) = (0, false)
-    }
-
     /// For a draft that is appended in this turn, so that the records that it has read are still the latest.
     @inline(__always)
     func allowPatches() { view.draft.patchBytesMin = config.settings.patchBytesMin }

@@ -9,11 +9,18 @@ import TorcRequests
 /// and locks nothing.
 final class PartRunner: ReplicatorAccess {
     struct Result {
-        let replies: [UInt8]
+        var replies: ProcedureReply = ProcedureReply()
         var intent: Vote.Intent
-        let events: [NameEvent]
+        var events: [NameEvent] = []
         /// The keys that it has used and that others have locked. Unless those locks end first, the result is void.
-        let conflict: Claim?
+        var conflict: Claim?
+    }
+
+    enum Refusal: Error {
+        /// The commands need the general route.
+        case unfit
+        /// One of them has used up its share of the turn.
+        case overran
     }
 
     /// Larger parts are left to the general route, which stages long effects and sends long replies in pieces.
@@ -45,32 +52,40 @@ final class PartRunner: ReplicatorAccess {
         (self.keyLocks, self.writeSets, self.executor) = (keyLocks, writeSets, executor)
     }
 
-    /// - Returns: nil if the commands need the general route.
-    func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) -> Result? {
-        if let scope = part.flush { return lockAll(for: scope, replica) }
-        guard let runner = runState.runner, !isWrite || hasRoom(replica) else { return nil }
-        let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
-        let draft: Draft = view.draft
+    func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) throws(Refusal) -> Result {
+        if let scope = part.flush { return try lockAll(for: scope, replica) }
+        guard let runner = runState.runner, !isWrite || hasRoom(replica) else { throw .unfit }
+        runState.clearOverrun()
+        let view: ProcedureView = begin(isWrite: isWrite, anchor: anchor, replica)
         defer {
-            draft.end()
+            view.draft.end()
             runState.clearOverrun()
         }
-        if isWrite { draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
-        draft.spanShard()
-        guard areUnchanged(part.watches), let replies = run(part, by: runner, on: view, replica),
-            let slots = freeSlots(of: draft, replica)
+        guard areUnchanged(part.watches),
+            var result = Self.compute(part, isWrite: isWrite, by: runner, on: view, through: view),
+            areFree(result.intent.slots, replica)
         else {
-            draft.isVoid = true
-            return nil
+            view.draft.isVoid = true
+            // Only the general route can kill a script.
+            throw runState.overrun != nil && part.commands.scripts.isEmpty ? .overran : .unfit
         }
-        var intent: Vote.Intent = Vote.Intent()
-        intent.slots = has(.lockFirstSlotOnly) ? Array(slots.prefix(1)) : slots
-        // A collection that was made and deleted here leaves no head by which the commit could find its pages.
-        if isWrite, draft.makesPages { draft.noteGarbage() }
-        intent.keys = Self.keyHashes(in: draft)
-        if isWrite { intent.changes = draft.packedChanges }
-        let conflict: Claim? = keyLocks.conflict(of: view, isWrite: isWrite, replica)
-        return Result(replies: replies.bytes, intent: intent, events: draft.events ?? [], conflict: conflict)
+        if has(.lockFirstSlotOnly) { result.intent.slots = Array(result.intent.slots.prefix(1)) }
+        result.conflict = keyLocks.conflict(of: view, isWrite: isWrite, replica)
+        if !cold.hasMissed { noteLookups(of: result) }
+        return result
+    }
+
+    /// Begins the current write set for a part.
+    func begin(isWrite: Bool, anchor: Slot, _ replica: Replica) -> ProcedureView {
+        let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
+        if isWrite { view.draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
+        view.draft.spanShard()
+        return view
+    }
+
+    func noteLookups(of result: Result) {
+        guard let summary = result.replies.summary else { return }
+        memory.noteLookups(Int(summary.lookups), misses: Int(summary.misses), in: .zero)
     }
 
     /// The same for effects that the coordinator has computed. Only the keys that change need to stay locked. For staged effects, the
@@ -91,16 +106,15 @@ final class PartRunner: ReplicatorAccess {
             draft.make(lock.change)
         }
         (intent.keys, intent.changes) = (Self.keyHashes(in: draft), draft.packedChanges)
-        return Result(replies: [], intent: intent, events: part.events, conflict: nil)
+        return Result(intent: intent, events: part.events)
     }
 
-    /// - Returns: nil while a long command or a stored lock holds a slot.
-    private func lockAll(for scope: FlushScope, _ replica: Replica) -> Result? {
-        guard lockTable.lockedSlots(of: replica).isEmpty else { return nil }
+    private func lockAll(for scope: FlushScope, _ replica: Replica) throws(Refusal) -> Result {
+        guard lockTable.lockedSlots(of: replica).isEmpty else { throw .unfit }
         var intent: Vote.Intent = Vote.Intent()
         (intent.slots, intent.flush) = (Array(replica.slots), scope)
         let conflict: Claim? = keyLocks.conflict(of: Claim(scope: .shard, isWrite: true), replica)
-        return Result(replies: [], intent: intent, events: [], conflict: conflict)
+        return Result(intent: intent, conflict: conflict)
     }
 
     /// The general route gives the answer if one has changed.
@@ -109,14 +123,9 @@ final class PartRunner: ReplicatorAccess {
             || has(.ignoreWatchesOfParts)
     }
 
-    /// The slots that the commands have used, some perhaps repeatedly. Nil if a long command or a stored lock holds one.
-    private func freeSlots(of draft: Draft, _ replica: Replica) -> [Slot]? {
-        var slots: [Slot] = []
-        for entry in draft.entries where entry.kind != .unread && slots.last != entry.slot {
-            guard replica.holds(entry.slot), !lockTable.isLocked(at: entry.slot, replica) else { return nil }
-            slots.append(entry.slot)
-        }
-        return slots
+    /// False if a long command or a stored lock holds one of the slots.
+    func areFree(_ slots: [Slot], _ replica: Replica) -> Bool {
+        slots.allSatisfy { replica.holds($0) && !lockTable.isLocked(at: $0, replica) }
     }
 
     private static func keyHashes(in draft: Draft) -> [UInt64] {
@@ -128,16 +137,20 @@ final class PartRunner: ReplicatorAccess {
             && executor.hasRoomForReplies(replica)
     }
 
-    private func run(_ part: BundleStep.Part, by runner: any ProcedureRunner, on view: ProcedureView, _ replica: Replica)
-        -> ProcedureReply?
-    {
-        let (writeSets, draft): (WriteSets, Draft) = (writeSets, view.draft)
+    /// Runs the commands, on the loop or on a thread.
+    /// - Parameter slot: how they reach the node: `view` itself, or a gate to it.
+    static func compute(
+        _ part: BundleStep.Part, isWrite: Bool, by runner: any ProcedureRunner, on view: ProcedureView, through slot: any SlotView
+    ) -> Result? {
+        let draft: Draft = view.draft
         var replies: ProcedureReply = ProcedureReply(capacity: 256)
         var (work, lookups, misses): (Int, UInt32, UInt32) = (0, 0, 0)
+        // What the write set has read stays locked.
+        for watch in part.watches { _ = draft.entry(watch.expectation.key, in: watch.slot) }
         let isWhole: Bool = part.commands.forEach { item in
-            guard replica.holds(item.slot) else { return false }
-            writeSets.advance(to: item.slot)
-            guard let result = runner.run(item.command, on: view), !view.hasScanned, !view.hasEnteredOthers, !draft.hasFlushes,
+            guard draft.holds(item.slot) else { return false }
+            view.advance(to: item.slot)
+            guard let result = runner.run(item.command, on: slot), !view.hasScanned, !view.hasEnteredOthers, !draft.hasFlushes,
                 !item.mustSucceed || result.reply.first != UInt8(ascii: "-")
             else { return false }
             if part.returnsEvents, let events = draft.events, !events.isEmpty {
@@ -148,16 +161,22 @@ final class PartRunner: ReplicatorAccess {
             if !item.command.isWrite {
                 (lookups, misses) = (lookups + UInt32(result.lookups.all), misses + UInt32(result.lookups.misses))
             }
-            work += item.mustSucceed ? 1 : Self.splitKeysPerCommand
-            let readsClock: Bool = item.command.script != nil || work >= Self.commandsPerClockRead * Self.splitKeysPerCommand
+            work += item.mustSucceed ? 1 : splitKeysPerCommand
+            let readsClock: Bool = item.command.script != nil || work >= commandsPerClockRead * splitKeysPerCommand
             if readsClock { work = 0 }
-            return replies.bytes.count <= Self.replyBytesMax && draft.changedBytes <= Self.changedBytesMax
-                && !(readsClock && runState.isTurnLong())
+            return replies.bytes.count <= replyBytesMax && draft.changedBytes <= changedBytesMax
+                && !(readsClock && slot.isTurnLong)
         }
         guard isWhole, part.needsRun else { return nil }
-        guard lookups > 0 else { return replies }
-        if !cold.hasMissed { memory.noteLookups(Int(lookups), misses: Int(misses), in: .zero) }
-        replies.append(ReadSummary(version: replica.log.position, lookups: lookups, misses: misses))
-        return replies
+        if lookups > 0 { replies.append(ReadSummary(version: draft.version, lookups: lookups, misses: misses)) }
+        var intent: Vote.Intent = Vote.Intent()
+        for entry in draft.entries where entry.kind != .unread && intent.slots.last != entry.slot {
+            intent.slots.append(entry.slot)
+        }
+        // A collection that was made and deleted here leaves no head by which the commit could find its pages.
+        if isWrite, draft.makesPages { draft.noteGarbage() }
+        intent.keys = keyHashes(in: draft)
+        if isWrite { intent.changes = draft.packedChanges }
+        return Result(replies: replies, intent: intent, events: draft.events ?? [])
     }
 }

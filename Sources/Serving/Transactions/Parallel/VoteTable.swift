@@ -66,12 +66,15 @@ package final class VoteTable: ReplicatorAccess {
 
     // MARK: Changing
 
-    func reserve(_ result: PartRunner.Result, for owner: TransactionID, as id: Vote.ID, isShared: Bool, from origin: Origin) {
+    @discardableResult
+    func reserve(_ result: PartRunner.Result, for owner: TransactionID, as id: Vote.ID, isShared: Bool, from origin: Origin)
+        -> Reservation
+    {
         remove(id)
-        let coordinator: NodeID = replicator.peers[origin]?.member?.node ?? me.node
-        let held: Reservation = reservations.reserve(result.intent, in: id.slot, for: owner, at: coordinator, isShared: isShared)
+        let held: Reservation = reservations.reserve(result.intent, in: id.slot, for: owner, from: origin, isShared: isShared)
         held.add(result.events, at: now)
         rows[id] = Row(state: .reserved(held, result.intent))
+        return held
     }
 
     /// What the part has computed, if it still holds its keys and is not prepared.
@@ -140,7 +143,7 @@ package final class VoteTable: ReplicatorAccess {
         if has(.forgetVotedLocks) { intent.keys = [] }
         if has(.discardVotedPieces) { intent.stagedUnder = nil }
         let owner: TransactionID = TransactionID(startedAt: wallTime, request: id.attempt)
-        let held: Reservation = reservations.reserve(intent, in: id.slot, for: owner, at: me.node, isShared: false)
+        let held: Reservation = reservations.reserve(intent, in: id.slot, for: owner, from: .coordinator, isShared: false)
         held.onPrepared()
         return held
     }

@@ -30,21 +30,23 @@ final class Voter: ReplicatorAccess {
     private let executor: Executor
     private let backupCuts: BackupCuts
     private let partRunner: PartRunner
+    private let longParts: LongParts
 
     init(
         _ replicator: Replicator, _ runState: RunState, _ responder: Responder, _ lockDrain: LockDrain, _ cold: ColdReads,
         _ clearance: Clearance, _ heldReads: HeldReads, _ reservations: Reservations, _ votes: VoteTable, _ keyLocks: KeyLocks,
-        _ writeSets: WriteSets, _ executor: Executor, _ backupCuts: BackupCuts, _ partRunner: PartRunner
+        _ writeSets: WriteSets, _ executor: Executor, _ backupCuts: BackupCuts, _ partRunner: PartRunner, _ longParts: LongParts
     ) {
         (self.replicator, self.runState, self.responder, self.lockDrain) = (replicator, runState, responder, lockDrain)
         (self.cold, self.clearance, self.heldReads, self.reservations) = (cold, clearance, heldReads, reservations)
         (self.votes, self.keyLocks, self.writeSets, self.executor) = (votes, keyLocks, writeSets, executor)
-        (self.backupCuts, self.partRunner) = (backupCuts, partRunner)
+        (self.backupCuts, self.partRunner, self.longParts) = (backupCuts, partRunner, longParts)
     }
 
     private func revoke(_ id: Vote.ID) {
         revoked.insert(id, now: now)
         votes.release(id)
+        longParts.cancel { Vote.ID(of: $0.part.attempt, in: $0.request.slot) == id }
     }
 
     private func isValid(_ part: BundleStep.Part, in slot: Slot, _ replica: Replica) -> Bool {
@@ -58,16 +60,11 @@ final class Voter: ReplicatorAccess {
     // MARK: Steps that write nothing
 
     func serve(_ step: BundleStep, _ request: ForwardedRequest, from origin: Origin, _ replica: Replica, isAttempt: Bool) {
-        var outcome: Outcome = .refused(.interrupted)
         switch step {
         case .run(let part, _), .read(let part):
-            let result: Outcome?? = cold.attempt(if: isAttempt) { run(part, as: step, in: request.slot, from: origin, replica) }
+            let result: Outcome?? = cold.attempt(if: isAttempt) { run(part, for: request, from: origin, replica) }
             guard case let answer?? = result else { return }
-            guard !integrity.stopIfCorrupt(replica) else { break }
-            if case .read = step, case .answer = answer {
-                return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: answer)
-            }
-            outcome = answer
+            if !integrity.stopIfCorrupt(replica) { return respond(answer, toRun: request, from: origin, replica) }
         case .validate(let attempt):
             let id: Vote.ID = Vote.ID(of: attempt, in: request.slot)
             guard votes.reserved(id) != nil || has(.skipReadValidation) else { break }
@@ -82,26 +79,55 @@ final class Voter: ReplicatorAccess {
             return heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: .answer(.count(standing.rawValue)))
         case .prepare, .commit, .abort, .forget: break
         }
-        responder.respond(.outcome(outcome), to: request.number, at: origin)
+        responder.respond(.outcome(.refused(.interrupted)), to: request.number, at: origin)
     }
 
-    /// - Returns: nil if the part has to wait for a key.
-    private func run(_ part: BundleStep.Part, as step: BundleStep, in slot: Slot, from origin: Origin, _ replica: Replica)
-        -> Outcome?
+    /// - Returns: nil if the part has to wait for a key, or goes on in slices.
+    private func run(_ part: BundleStep.Part, for request: ForwardedRequest, from origin: Origin, _ replica: Replica) -> Outcome?
     {
-        let isShared: Bool = if case .run(_, let isShared) = step { isShared } else { true }
-        guard isValid(part, in: slot, replica) else { return .refused(.interrupted) }
-        guard let result = partRunner.run(part, isWrite: !isShared, anchor: slot, replica), isSound(replica) else {
-            return .refused(.otherSlot)
+        guard isValid(part, in: request.slot, replica) else { return .refused(.interrupted) }
+        let result: PartRunner.Result
+        let isShared: Bool = if case .crossSlot(.bundle(.run(_, let isShared))) = request.operation { isShared } else { true }
+        do { result = try partRunner.run(part, isWrite: !isShared, anchor: request.slot, replica) } catch {
+            let isLong: Bool =
+                error == .overran && isSound(replica)
+                && longParts.begin(part, isShared: isShared, for: request, from: origin, replica)
+            return isLong ? nil : .refused(.otherSlot)
         }
+        guard isSound(replica) else { return .refused(.otherSlot) }
         guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
             runState.noteAwaited(.keys(result.conflict ?? Claim(scope: .keys([]), isWrite: !isShared)))
             return nil
         }
-        if case .run = step {
-            votes.reserve(result, for: part.owner, as: Vote.ID(of: part.attempt, in: slot), isShared: isShared, from: origin)
+        return keep(result, of: request, from: origin, since: now)
+    }
+
+    func stepLongParts() {
+        guard let (run, end) = longParts.step(), case let replica = replica(run.request.slot) else { return }
+        let outcome: Outcome =
+            switch end {
+            case .failure(let fault): .refused(fault)
+            case .success where !isValid(run.part, in: run.request.slot, replica): .refused(.interrupted)
+            case .success(let result): keep(result, of: run.request, from: run.origin, since: run.held.since)
+            }
+        respond(outcome, toRun: run.request, from: run.origin, replica)
+    }
+
+    /// Locks the keys of a part that has run, unless it is the only one of a read.
+    /// - Parameter since: when it began to hold them. Requests that have waited longer take them away.
+    private func keep(_ result: PartRunner.Result, of request: ForwardedRequest, from origin: Origin, since: Instant) -> Outcome {
+        if case .crossSlot(.bundle(.run(let part, let isShared))) = request.operation {
+            let id: Vote.ID = Vote.ID(of: part.attempt, in: request.slot)
+            votes.reserve(result, for: part.owner, as: id, isShared: isShared, from: origin).since = since
         }
-        return RunAnswer(cut: has(.ignoreCuts) ? 0 : backupCuts.latestCut, replies: result.replies).outcome
+        return RunAnswer(cut: has(.ignoreCuts) ? 0 : backupCuts.latestCut, replies: result.replies.bytes).outcome
+    }
+
+    private func respond(_ outcome: Outcome, toRun request: ForwardedRequest, from origin: Origin, _ replica: Replica) {
+        guard case .crossSlot(.bundle(.read)) = request.operation, case .answer = outcome else {
+            return responder.respond(.outcome(outcome), to: request.number, at: origin)
+        }
+        heldReads.awaitConfirmation(of: request, from: origin, replica, outcome: outcome)
     }
 
     // MARK: Steps that write
@@ -155,14 +181,16 @@ final class Voter: ReplicatorAccess {
         if part.needsRun {
             guard participants.count == 1 || cut >= backupCuts.latestCut || has(.ignoreCuts), !lockDrain.isUnderWay(in: replica)
             else { return .refused(.interrupted) }
-            guard let result = partRunner.run(part, isWrite: true, anchor: id.slot, replica), isSound(replica) else {
-                return .refused(.otherSlot)
+            let result: PartRunner.Result
+            do { result = try partRunner.run(part, isWrite: true, anchor: id.slot, replica) } catch {
+                return .refused(error == .overran ? .procedureTooSlow : .otherSlot)
             }
+            guard isSound(replica) else { return .refused(.otherSlot) }
             guard keyLocks.makeWay(for: part.owner, in: result.intent.slots, against: result.conflict, replica) else {
                 return .refused(.interrupted)
             }
             votes.reserve(result, for: part.owner, as: id, isShared: false, from: write.origin)
-            replies = result.replies
+            replies = result.replies.bytes
         } else if !part.holdings.isEmpty {
             let ofRun: Vote.Intent? = part.hasRun ? votes.reserved(id)?.intent : Vote.Intent()
             guard let ofRun, part.holdings.allSatisfy({ isHeld($0, anchor: id.slot, replica) }) else {

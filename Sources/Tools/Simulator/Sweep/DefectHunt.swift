@@ -35,7 +35,7 @@ package struct DefectHunt: Sendable {
         .countBelowZero, .splitContendedGroups,
         .waitBehindLaterRequests, .keepFoundSettings, .runWithdrawnWrites, .runOvertakenWrites, .followLowestLock,
         .keepLastInvitation, .waitBehindStuckLocks, .ignoreWatchesOfParts, .shareVersionsOfOneKey, .discardVotedPieces,
-        .abortCorruptLocks,
+        .abortCorruptLocks, .runLongPartsUnlocked,
     ]
 
     package let defect: Defect
