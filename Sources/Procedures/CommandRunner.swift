@@ -58,8 +58,7 @@ package final class CommandRunner: ProcedureRunner {
     }
 
     package func run(_ command: CommandView, on view: any SlotView) -> CommandResult? {
-        let run: ProcedureRun = run(on: view)
-        return command.isTransaction ? run.run(transaction: command, seed: view.draw()) : run.run(command, seed: view.draw())
+        run(on: view).run(command, seed: view.draw())
     }
 
     package func edit(_ entry: DraftEntry, in draft: Draft, by action: Write.Action) throws(OperationFault) -> WriteResult {

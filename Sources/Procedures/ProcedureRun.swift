@@ -12,17 +12,19 @@ typealias Words = UnsafeBufferPointer<Bytes>
 /// Invariant: a command that fails, or a script that is killed or ended by a limit, has written nothing and published nothing. Other commands of
 /// its procedure stay, unless it was a transaction's and met a limit that Redis has not.
 final class ProcedureRun {
+    /// How one command has ended.
+    struct End {
+        /// True for the commands that look at the clock by themselves, if they take any time.
+        var isQuick: Bool = false
+        var mayWrite: Bool = true
+        var fault: RedisFault?
+    }
+
     /// The work of a command beside what its handler counts.
     static let stepsPerCommand: Int = 32
     /// A command with more words goes straight into slices.
     private static let wordsAtOnceMax: Int = 8_192
-    /// Looks at the clock after which no further command that stands alone begins.
-    private static let seriesLooksMax: Int = 32
     private static let guessLooksMin: Int = 256
-    /// Of replies or changes, after which no further command that stands alone begins.
-    static let seriesBytesMax = 256 << 10
-    /// A read with a longer reply is left out of a series that writes, since the replies of that are logged.
-    private static let loggedReadBytesMax: Int = 16 << 10
     /// A copy leaves longer replies of collections to the primary, which can make them in pieces.
     private static let copyReplyBytesMax: Int = 1 << 20
     /// Of the memory for replies so much is kept.
@@ -36,7 +38,7 @@ final class ProcedureRun {
     /// Its reply is that of the latest command.
     let context: Context
     var reply = ProcedureReply()
-    /// The replies of a transaction that runs from its buffer.
+    /// The replies of a pipeline, or of a transaction that runs from its buffer.
     var joinedReplies: [UInt8] = []
     /// Of the script that runs: where it began, whether it may write, whether a limit has refused one of its commands, and the
     /// interpreter that has a function's variables.
@@ -52,8 +54,8 @@ final class ProcedureRun {
     /// Where there is no view: that of the first key.
     var neededSlot: Slot?
     /// Of the transaction, or of the latest command that stands alone. Once it is used up, nothing that was computed in it counts.
-    private(set) var share: TimeShare = TimeShare()
-    private var looks: Int = 0
+    var share: TimeShare = TimeShare()
+    private(set) var looks: Int = 0
     /// How many there had been when the run became a guess.
     private var looksBeforeGuess: Int?
     /// True if the share is used up only because a command has named a key of another slot.
@@ -106,7 +108,11 @@ final class ProcedureRun {
             beginReply(.two)
         }
         do {
-            if case .whole = procedure.manner { try runWhole(procedure) } else { try runAlone(procedure) }
+            switch procedure.manner {
+            case .whole: try runWhole(procedure)
+            case .pipeline: try runPipeline(procedure)
+            case .alone, .woken, .piece: try runAlone(procedure)
+            }
         } catch {
             draft.isVoid = true
             throw error
@@ -174,48 +180,29 @@ final class ProcedureRun {
         }
     }
 
-    private func runAlone(_ procedure: Procedure) throws(OperationFault) {
-        let isOnly = procedure.commands.count == 1
-        var (scripts, wasQuick) = (0, true)
-        if case .piece(let rest) = procedure.manner { (context.pieces.done, isPiece) = (Int(clamping: rest.done), true) }
-        defer { isPiece = false }
-        for (index, command) in procedure.commands.enumerated() {
-            let hasRoom: Bool =
-                max(reply.bytes.count, draft.changedBytes) < Self.seriesBytesMax && !share.wasTested
-                && looks < Self.seriesLooksMax
-            // A cross-slot transaction may share its draft with those of other clients.
-            guard hasRoom && (wasQuick || view?.isTurnLong != true) || index == 0 && draft.scope == .allSlots else { break }
-            context.pieces.bytesMax =
-                procedure.wokenWaiter != nil || draft.scope == .allSlots
-                ? .max : view?.isOfCopy == true ? Self.copyReplyBytesMax : runner.pieceBytes
-            context.attempt = procedure.wokenWaiter != nil ? .again : .first
-            draft.settle()
-            let start = (draft: draft.mark(), reply: reply.bytes.count)
-            share = TimeShare()
-            let end = run(command, of: procedure, &scripts, from: start.draft)
-            if index == 0, let fault = end.fault, hasOutlivedOneShard(command, fault) { throw .ringHasSplit }
-            if share.isUsedUp, index == 0 || hasYielded { throw overrun() }
-            // By itself it may wait, has pieces, and all the room that there is.
-            let isCramped =
-                end.fault != nil && !draft.isGuess || context.isTooLarge || share.isUsedUp
-                || reply.bytes.count + context.reply.output.count > Limits.formerValueBytesMax / 2
-                || context.reply.output.count > Self.loggedReadBytesMax && procedure.isWrite && !Self.mayWrite(command)
-            if !isOnly, context.wait.take() != nil || context.pieces.rest != nil || index > 0 && isCramped {
-                draft.undo(to: start.draft)
-                reply.truncate(to: start.reply)
-                break
-            }
-            if isOnly { return try appendOnlyReply(to: procedure, end.fault) }
-            appendReply()
-            awaitedKeys?.endCommand()
-            // Only the first was found to be long. If a later one were killed, the first would be lost with it.
-            if runner.gate != nil { break }
-            wasQuick = end.isQuick
+    private func runPipeline(_ procedure: Procedure) throws(OperationFault) {
+        var scripts: Int = 0
+        let isValid: Bool = runPipeline(isWrite: procedure.isWrite) { step in
+            _ = procedure.commands.allSatisfy { command in step { run(command, of: procedure, &scripts, from: $0) } }
         }
+        guard isValid else { throw .interrupted }
+        joinedReplies.withUnsafeBytes { reply.append(reply: $0) }
     }
 
-    private static func mayWrite(_ command: RESPCommand) -> Bool {
-        CommandTable.find(command).map { $0.isWrite || !$0.kind.isData } ?? true
+    private func runAlone(_ procedure: Procedure) throws(OperationFault) {
+        guard let command = procedure.commands.first else { return }
+        if case .piece(let rest) = procedure.manner { (context.pieces.done, isPiece) = (Int(clamping: rest.done), true) }
+        defer { isPiece = false }
+        context.pieces.bytesMax =
+            procedure.wokenWaiter != nil || draft.scope == .allSlots
+            ? .max : view?.isOfCopy == true ? Self.copyReplyBytesMax : runner.pieceBytes
+        context.attempt = procedure.wokenWaiter != nil ? .again : .first
+        draft.settle()
+        var scripts: Int = 0
+        let fault: RedisFault? = run(command, of: procedure, &scripts, from: draft.mark()).fault
+        if let fault, hasOutlivedOneShard(command, fault) { throw .ringHasSplit }
+        if share.isUsedUp { throw overrun() }
+        try appendOnlyReply(to: procedure, fault)
     }
 
     private func appendOnlyReply(to procedure: Procedure, _ fault: RedisFault?) throws(OperationFault) {
@@ -245,11 +232,8 @@ final class ProcedureRun {
     }
 
     /// - Parameter scripts: how many the commands before it have run.
-    /// - Returns: whether it is of those that look at the time by themselves, if they take any.
-    private func run(_ command: RESPCommand, of procedure: Procedure, _ scripts: inout Int, from start: Draft.Mark) -> (
-        isQuick: Bool, fault: RedisFault?
-    ) {
-        var end: (isQuick: Bool, fault: RedisFault?) = (false, nil)
+    private func run(_ command: RESPCommand, of procedure: Procedure, _ scripts: inout Int, from start: Draft.Mark) -> End {
+        var end: End = End()
         func nextScript() -> Script? {
             defer { scripts += 1 }
             return scripts < procedure.scripts.count ? procedure.scripts[scripts] : nil
@@ -261,12 +245,10 @@ final class ProcedureRun {
 
     /// Runs one command of a client, and leaves its reply in the context.
     /// - Parameter script: is asked if the command runs one.
-    func run(_ words: Words, _ version: RESPVersion, script: () -> Script?, from start: Draft.Mark) -> (
-        isQuick: Bool, fault: RedisFault?
-    ) {
+    func run(_ words: Words, _ version: RESPVersion, script: () -> Script?, from start: Draft.Mark) -> End {
         beginReply(version)
         defer { context.largeArguments = nil }
-        var isQuick: Bool = false
+        var end: End = End()
         do throws(RedisFault) {
             let info: CommandInfo = try info(of: words)
             if words.count > Self.wordsAtOnceMax, leaveLoop() { throw RedisFault(.procedureTooSlow) }
@@ -275,14 +257,14 @@ final class ProcedureRun {
                 context.largeArguments = nil
                 try run(script(), words, kind, from: start)
             } else {
-                if case .data = info.kind { isQuick = true }
+                (end.isQuick, end.mayWrite) = (info.kind.isData, info.isWrite)
                 try carryOut(words, info)
             }
-            return (isQuick, nil)
         } catch {
             refuse(error, from: start)
-            return (isQuick, error)
+            end.fault = error
         }
+        return end
     }
 
     func refuse(_ fault: RedisFault, from start: Draft.Mark) {

@@ -89,5 +89,5 @@ extension RedisConversation: SlotAsker {
     }
 
     /// True while the client is blocked by WAIT, CLIENT PAUSE or a blocking command.
-    var isWaiting: Bool { (job is WaitJob || job is HeldCommand || job?.series?.isWaiting == true) && isBlocked }
+    var isWaiting: Bool { (job is WaitJob || job is HeldCommand || job?.sentCommand?.isWaiting == true) && isBlocked }
 }

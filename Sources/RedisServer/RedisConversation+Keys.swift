@@ -27,13 +27,26 @@ extension RedisConversation {
             return refuse(error)
         }
         guard info.isBareGetOrSet(argumentCount: command.count), command.slice(1).count <= Limits.keyBytesMax else {
-            return sendSeries(from: command, info, nil, to: slot)
+            return sendProcedure(of: command, info, nil, to: slot)
         }
-        if info.isWrite, sendBurst(from: command, info, to: slot) { return }
         let open: Open =
             session.muting != .none
             ? .muted(slot) : info.isWrite ? .plainSet(slot, session.version) : .get(slot, session.version)
         sendBare(command, keyAt: 1, isWrite: info.isWrite, slot, answers.append(open))
+    }
+
+    func sendProcedure(of command: RESPCommand, _ info: CommandInfo, _ script: Script?, to slot: Slot) {
+        guard command.size + 4 * command.count + (script?.text.count ?? 0) <= Limits.procedureBytesMax else {
+            return refuse(RedisFault(info.isOnStrings ? .batchTooLarge : .procedureTooLarge))
+        }
+        let sent: SentCommand = SentCommand(command, info, script, in: slot, of: self)
+        if info.hasHiddenKeys, !session.isInOneLog, !redis.redirects {
+            seen?.seeUnknown()
+            return schedule(sent)
+        }
+        if info.mayWait { job = sent }
+        sent.begin(self)
+        if let script { paceScripts(sent: script.text.count, awaitsFirstRun: false) }
     }
 
     func send(_ read: SplitRead) {

@@ -18,8 +18,6 @@ extension RedisConversation {
     func takePlain(openMax: Int) -> Bool {
         guard session.takesPlain, redis.takesPlain, ahead.look(intoRESP: reader), seen == nil || hasAtHand(ahead.waiting)
         else { return false }
-        if session.isInOneLog, startsBurstOfWrites { return false }
-        if isResuming, ahead.waiting.first?.isWrite == true, mayGather { return false }
         if isStrict { ahead.keepToFirstSlot() }
         var counts = PlainCounts()
         // The sequence of the latest read whose answer awaits confirmation.

@@ -9,85 +9,70 @@ import TorcRequests
 /// Hands commands to the coordinator straight from the read buffer, up to 16 at a time. This is the route of most commands on keys and of
 /// scripts that have run before. The others go through the session: those that wait, name several slots or are refused.
 extension RedisConversation {
-    /// What the conversation has to know of a command that it hands over.
-    private struct Found {
-        let place: Int
-        let isOnStrings: Bool
-    }
+    static let scriptBytesMax: Int = 256 << 10
 
-    private static let scriptBytesMax: Int = 256 << 10
+    /// Whether commands on keys may pass the session.
+    var takesInPlace: Bool { session.takesPlain && redis.takesPlain && seen == nil }
 
+    /// - Parameter mayList: false if they are not worth a list.
     /// - Returns: whether any command was taken up.
-    func takeCommands(openMax: Int) -> Bool {
-        guard session.takesPlain, redis.takesPlain, seen == nil else { return false }
+    func takeCommands(openMax: Int, mayList: Bool = true) -> Bool {
+        guard takesInPlace else { return false }
         return withUnsafeTemporaryAllocation(of: RequestView.self, capacity: LookAhead.countMax) { requests in
-            withUnsafeTemporaryAllocation(of: Found.self, capacity: LookAhead.countMax) { found in
-                var (count, size): (Int, Int) = (0, 0)
+            withUnsafeTemporaryAllocation(of: Int.self, capacity: LookAhead.countMax) { places in
+                var (count, size, triesList): (Int, Int, Bool) = (0, 0, false)
                 let keepsToSlot: Bool = isStrict
-                func isSeries() -> Bool {
-                    areBetterAsSeries(
-                        UnsafeBufferPointer(rebasing: requests[..<count]), size: size, isOnStrings: found[0].isOnStrings)
-                }
-                func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
-                    guard let info = CommandTable.find(arguments[0]), let request = request(info, arguments, resp) else {
+                func add(_ arguments: CommandBundle.Arguments, _ resp: UnsafeRawBufferPointer) -> Bool {
+                    guard let info = CommandTable.find(arguments[0]) else { return false }
+                    triesList =
+                        count == 0 && mayList && resp.count < reader.pendingBytes && info.isForLists
+                        && (answers.isEmpty || !info.isOnStrings)
+                    guard !triesList, let request = request(info, arguments, resp) else { return false }
+                    if info.handsOver, !order.isStrict, !mayHandOver(info, in: request.slot, behind: requests[..<count]) {
                         return false
                     }
-                    if count == 0, isResuming, request.isWrite, size + resp.count < reader.pendingBytes { return false }
-                    if info.handsOver, !order.isStrict, !mayHandOver(request, info, behind: requests[..<count]) { return false }
                     if keepsToSlot, count > 0, request.slot != requests[0].slot { return false }
-                    // Nothing may pass a script, so the commands behind one go with it, as a series.
-                    if keepsToSlot, session.isInOneLog, !info.kind.isData, size + resp.count < reader.pendingBytes {
-                        return false
-                    }
                     requests.initializeElement(at: count, to: request)
-                    found.initializeElement(at: count, to: Found(place: info.place, isOnStrings: info.isOnStrings))
+                    places.initializeElement(at: count, to: info.place)
                     (count, size) = (count + 1, size + resp.count)
-                    // Further commands cannot change the choice of a series, which parses them again.
-                    return count < requests.count && (count != Self.seriesCountMin || !isSeries())
+                    return count < requests.count
                 }
                 if answers.isEmpty { scriptBytesUnderWay = 0 }
                 while reader.showWords(behind: size, add) {}
-                guard count > 0, !isSeries() else { return false }
+                if triesList { return pipeline.beginList() || takeCommands(openMax: openMax, mayList: false) }
+                guard count > 0 else { return false }
                 count = order.admit(UnsafeBufferPointer(rebasing: requests[..<count]), behind: answers.sequences)
-                return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(found), openMax: openMax)
+                return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(places), openMax: openMax)
             }
         }
     }
 
     /// - Parameter earlier: the commands that go with it.
-    private func mayHandOver(
-        _ request: RequestView, _ info: CommandInfo, behind earlier: Slice<UnsafeMutableBufferPointer<RequestView>>
-    ) -> Bool {
-        !earlier.contains { $0.slot != request.slot && $0.isWrite }
-            && order.admits(orderRequest(info, in: request.slot), behind: answers.sequences)
+    func mayHandOver(_ info: CommandInfo, in slot: Slot, behind earlier: some Sequence<RequestView>) -> Bool {
+        !earlier.contains { $0.slot != slot && $0.isWrite }
+            && order.admits(orderRequest(info, in: slot), behind: answers.sequences)
     }
 
     private func request(
         _ info: CommandInfo, _ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer
     ) -> RequestView? {
-        guard info.isForSeries, !info.mayWait(with: arguments), info.accepts(count: arguments.count),
+        guard info.isForLists, !info.mayWait(with: arguments), info.accepts(count: arguments.count),
             !info.isBareGetOrSet(argumentCount: arguments.count),
             let slot = info.evidentSlot(of: arguments, in: session.database) ?? anchor(of: arguments, info)
         else { return nil }
         var flags: CommandView.Flags = session.version == .three ? .resp3 : []
         var script: Script?
-        if case .script(let kind) = info.kind {
+        if case .script = info.kind {
             // A script's commands are checked where it runs, by rules that travel only with a procedure.
-            guard session.rights == nil, let proven = provenScript(named: arguments[1], kind),
+            guard session.rights == nil, let proven = provenScript(named: arguments[1], info),
                 proven.text.count <= Self.scriptBytesMax, scriptBytesUnderWay <= Self.scriptBytesUnderWayMax
             else { return nil }
             scriptBytesUnderWay += proven.text.count
             script = proven
-            if !kind.isReadOnly, !proven.isReadOnly { flags.insert(.writes) }
-        } else if let rights = session.rights {
-            guard
-                rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: session.database)
-                    == nil
-            else {
-                return nil
-            }
+        } else if !isAllowed(arguments, info) {
+            return nil
         }
-        if info.isWrite { flags.insert(info.addsData ? [.writes, .addsData] : .writes) }
+        if info.isWrite(running: script) { flags.insert(info.addsData ? [.writes, .addsData] : .writes) }
         // The key serves only to prefetch, which needs the name of the entry.
         let key: UnsafeRawBufferPointer =
             session.database == .zero && script == nil && arguments[1].count <= Limits.formerKeyBytesMax
@@ -97,13 +82,20 @@ extension RedisConversation {
             consistency: info.isOnStrings ? session.consistency : levelOfLeader)
     }
 
+    /// Whether the client's ACL allows the command. Only the session logs a denial.
+    @inline(__always)
+    func isAllowed(_ arguments: CommandBundle.Arguments, _ info: CommandInfo) -> Bool {
+        session.rights?.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: session.database)
+            == nil
+    }
+
     /// Routes a command whose keys are in several slots, or cannot be told at a glance.
-    private func anchor(of arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ info: CommandInfo) -> Slot? {
+    func anchor(of arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ info: CommandInfo) -> Slot? {
         guard session.hasOneLog, session.database == .zero, arguments.count > 1 else { return nil }
         return Slot(key: arguments[1])
     }
 
-    private func hand(_ requests: UnsafeBufferPointer<RequestView>, _ found: UnsafeBufferPointer<Found>, openMax: Int) -> Bool {
+    private func hand(_ requests: UnsafeBufferPointer<RequestView>, _ places: UnsafeBufferPointer<Int>, openMax: Int) -> Bool {
         if requests.count > 1, session.database == .zero { clients.prefetch(requests) }
         let (redis, since): (RedisNode, UInt64) = (redis, clients.loop.now)
         var (index, size, watch): (Int, Int, SlowCommandWatch) = (0, 0, SlowCommandWatch(since: since))
@@ -111,7 +103,7 @@ extension RedisConversation {
         _ = clients.submitInPlace(requests, token: ClientToken(place: place, sequence: answers.tail).rawValue) {
             request, reception in
             guard case .command(let command) = request.kind else { return false }
-            let commandPlace: Int = found[index].place
+            let commandPlace: Int = places[index]
             redis.counters.take(commandPlace, isRejected: false)
             if case .answered(.reply(let reply)) = reception {
                 watch.note(command, of: request.slot, at: reply.version, by: self)
@@ -119,7 +111,7 @@ extension RedisConversation {
                 answers.appendTaken { $0.append(reply.resp) }
             } else {
                 firstOpen = firstOpen ?? size
-                _ = answers.append(.command(request.slot, place: UInt16(commandPlace), publishes: command.script != nil))
+                _ = answers.append(.command(request.slot, place: UInt16(commandPlace), runsScript: command.script != nil))
                 if command.isWrite { writesEnd = answers.tail }
             }
             (index, size) = (index + 1, size + command.resp.count)
@@ -133,7 +125,7 @@ extension RedisConversation {
                 since: since)
         }
         reader.skip(bytes: size)
-        session.note(found[index - 1].place)
+        session.note(places[index - 1])
         hasRead = true
         return true
     }

@@ -20,7 +20,7 @@ final class RedisConversation: Conversation {
         case plainGet(RESPVersion)
         case plainSet(Slot, RESPVersion)
         /// Any other command from the read buffer, with its index in the command table.
-        case command(Slot, place: UInt16, publishes: Bool)
+        case command(Slot, place: UInt16, runsScript: Bool)
         case transaction(TransactionReader.Open)
         /// A bare GET that came through the session, and may be answered by any copy.
         case get(Slot, RESPVersion)
@@ -28,9 +28,9 @@ final class RedisConversation: Conversation {
         case muted(Slot)
         case part(OpenSplit, Int32)
         indirect case procedure(PreparedProcedure, Slot, isMuted: Bool)
-        case series(CommandSeries)
-        /// The bundle of `BundleJob`.
-        case bundle
+        case sent(SentCommand)
+        /// The list or bundle of `PipelineJob`.
+        case pipeline(runsScript: Bool)
         /// A request of the job, with its continuation.
         indirect case question((Outcome) -> Void)
     }
@@ -80,7 +80,7 @@ final class RedisConversation: Conversation {
     /// Nil unless CLIENT TRACKING is on.
     var tracker: Tracker?
     private(set) lazy var timer: CommandTimer = CommandTimer(of: self)
-    private(set) lazy var bundleJob: BundleJob = BundleJob(of: self)
+    private(set) lazy var pipeline: PipelineJob = PipelineJob(of: self)
     private(set) lazy var retries: RetryGuard = RetryGuard(of: self)
     /// The client's address, for the slow log and MONITOR. Looking it up takes a system call.
     lazy var address: String = clients.connection(at: place)?.remoteAddress?.description ?? ""
@@ -128,6 +128,7 @@ final class RedisConversation: Conversation {
     var isChangingUsers: Bool { job is UsersJob }
     var nextSequence: UInt64 { answers.tail }
     var pendingBytes: Int { reader.pendingBytes }
+    var untakenBytes: Int { job == nil ? reader.pendingBytes : reader.pendingBytes - pipeline.sentBytes }
     /// The ring's time of day, by which keys expire, as of the latest turn that had a request.
     var now: Timestamp { clients.time ?? Timestamp(milliseconds: clients.loop.walltime) }
     /// Whether the client may have sent commands that are not taken up yet.
@@ -149,7 +150,7 @@ final class RedisConversation: Conversation {
     func endInput() {}
 
     func dropInput(_ reason: String) {
-        if job is BundleJob { return bundleJob.dropInputAfterBundle(reason) }
+        if job is PipelineJob { return pipeline.dropInputAfterwards(reason) }
         reader.removeAll()
         ahead.removeAll()
         say { $0.error("ERR \(reason)") }
@@ -184,7 +185,7 @@ final class RedisConversation: Conversation {
             return .blocked
         }
         followOrder()
-        if isStrict, bundleJob.beginIfWorthwhile() { return .taken }
+        if isStrict || isResuming, pipeline.begin() { return .taken }
         if takePlain(openMax: openMax) || takePublications(from: reader) || takeCommands(openMax: openMax)
             || transactions.take(openMax: openMax)
         {
@@ -197,7 +198,7 @@ final class RedisConversation: Conversation {
         do throws(RESPFault) {
             guard let command = try reader.next() else { return .needsBytes }
             let step = take(command)
-            return step == .taken && reader.pendingBytes == 0 && nextJob == nil && (job == nil || job?.series != nil)
+            return step == .taken && reader.pendingBytes == 0 && nextJob == nil && (job == nil || job?.sentCommand != nil)
                 ? .takenAll : step
         } catch {
             if error.consequence == .closesAtOnce { return .isHTTP }
@@ -259,7 +260,8 @@ final class RedisConversation: Conversation {
             note(outcome, slot)
             notePlain(outcome)
             answer(sequence, version) { $0.replyToSet(outcome) }
-        case .command(let slot, let place, _):
+        case .command(let slot, let place, let runsScript):
+            if runsScript { noteScriptReports(in: outcome) }
             complete(sequence, commandAt: Int(place), in: slot, with: outcome, servedBy: server)
         case .transaction(let open): transactions.complete(sequence, of: open, with: outcome, servedBy: server)
         case .muted(let slot):
@@ -271,12 +273,13 @@ final class RedisConversation: Conversation {
             note(outcome, of: prepared.procedure, slot, servedBy: server)
             let reply = reply(to: prepared, outcome)
             answers.answer(sequence) { _, output in if !isMuted { output += reply } }
-        case .series(let series):
-            note(outcome, of: series.procedure, series.slot, servedBy: server)
-            complete(sequence, of: series, with: outcome)
-        case .bundle:
+        case .sent(let sent):
+            note(outcome, of: sent.procedure, sent.slot, servedBy: server)
+            sent.complete(sequence, with: outcome, in: self)
+        case .pipeline(let runsScript):
+            if runsScript { noteScriptReports(in: outcome) }
             answers.answer(sequence) { _, _ in }
-            bundleJob.onOutcome(outcome, servedBy: server)
+            pipeline.onOutcome(outcome, servedBy: server)
         case .question(let handle):
             answers.answer(sequence) { _, _ in }
             handle(outcome)

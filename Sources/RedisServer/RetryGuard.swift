@@ -75,7 +75,7 @@ final class RetryGuard {
             refuse(sequence, retryable: fault, after: open.repliesBeforeExec)
             return true
         case .procedure(let prepared, _, isMuted: false): prepared.note(outcome)
-        case .procedure, .series, .part, .muted, .bundle, .question: return false
+        case .procedure, .sent, .part, .muted, .pipeline, .question: return false
         }
         refuse(sequence, retryable: fault)
         return true
@@ -84,10 +84,7 @@ final class RetryGuard {
     /// A pipeline gets its errors as usual, since its client may resend all of it after a close.
     private func closeInsteadOfFailing(_ open: RedisConversation.Open, _ sequence: UInt64) -> Bool {
         guard conversation.answers.count == 1, !conversation.hasUntakenInput else { return false }
-        if case .series(let series) = open {
-            guard series.procedure.commands.count == 1 else { return false }
-            if conversation.job === series { conversation.job = nil }
-        }
+        if case .sent(let sent) = open, conversation.job === sent { conversation.job = nil }
         conversation.answers.answer(sequence) { _, _ in }
         connection?.end()
         return true

@@ -185,14 +185,17 @@ class Restores(Base):
         with self.assertRaises(redis.ResponseError):
             client.eval("redis.call('flushall') redis.call('get', string.rep('k', 70000))", 0)
         client.eval("redis.call('flushdb') redis.call('swapdb', 4, 5)", 0)
+        # A script that has run before takes another route.
+        for other in ("", "", 8):
+            client.eval("if ARGV[1] ~= '' then redis.call('swapdb', 7, ARGV[1]) end", 0, other)
         client.function_load("#!lua name=tidy\nredis.register_function('tidy', function() return redis.call('flushdb') end)")
         torc(self.ring, "-database", 6, "FCALL", "tidy", 1, "key")
 
         def listed():
             return set(re.findall(rf"Z  (.+) in a script by default at {HOST}:\d+", torc(self.ring, "history")))
 
-        until(lambda: len(listed()) >= 3, 20, "the flushes are listed")
-        self.assertEqual(listed(), {"FLUSHDB of database 3", "SWAPDB 4 5", "FLUSHDB of database 6"})
+        until(lambda: len(listed()) >= 4, 20, "the flushes are listed")
+        self.assertEqual(listed(), {"FLUSHDB of database 3", "SWAPDB 4 5", "SWAPDB 7 8", "FLUSHDB of database 6"})
 
     def test_history_lists_the_flushes_of_a_transaction_at_exec(self):
         client = self.enterContext(connect(self.ring.nodes[1], single_connection_client=True))

@@ -79,6 +79,26 @@ class AsOneRedis(Base):
 
         self.both(play)
 
+    def test_scripts_that_have_run_before_reply_and_publish_in_transactions_and_pipelines(self) -> None:
+        publish = "redis.call('publish', 'news', redis.call('incr', KEYS[1])) return redis.call('get', KEYS[1])"
+        fail = "redis.call('incr', KEYS[1]) return redis.error_reply('NO good')"
+
+        def play(client: Callable) -> list:
+            zero, listener, said = client(), self.enterContext(client().pubsub()), []
+            listener.subscribe("news")
+            listener.get_message(timeout=10)
+            zero.config_resetstat()
+            for scripts in ([publish], [fail], [publish, fail]) * 2:
+                for is_transaction in (True, False):
+                    pipe = zero.pipeline(transaction=is_transaction)
+                    for script in scripts * 5:
+                        pipe.eval(script, 1, "n").hincrby("h", "f")
+                    said.append([str(reply) for reply in pipe.execute(raise_on_error=False)])
+            counted = zero.info("errorstats")["errorstat_NO"]["count"] >= 20
+            return [said, counted, [listener.get_message(timeout=10)["data"] for _ in range(40)]]
+
+        self.both(play)
+
     def test_transactions_and_scripts_select_other_databases(self) -> None:
         def play(client: Callable) -> list:
             zero = client()

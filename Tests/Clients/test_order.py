@@ -125,6 +125,10 @@ class Order(OnSharedRing):
         self.agree(*[('eval', STRAY, 1, 'own', 'stay')] * 3, ('ping',), ('set', 'far', 10), ('eval', STRAY, 1, 'own', 'far'), ('incr', 'own'),
                    ('get', 'far'), ('set', 'far', 20), ('eval', STRAY, 1, 'own', 'far'), ('mget', 'far', 'own'))
 
+    def test_a_script_that_no_list_or_bundle_can_run_goes_by_itself(self):
+        slow = "for i = 1, ARGV[1] do end return redis.call('incr', KEYS[1])"
+        self.agree(('eval', slow, 1, 'own', 1), ('ping',), *[('eval', slow, 1, 'own', 3_000_000), ('incr', 'own')] * 3)
+
     def test_each_command_of_a_pipeline_has_its_own_outcome(self):
         self.agree(('eval', APPEND, 1, 'text', 'a'), ('ping',), *[command for key in KEYS for command in (
             ('set', key, 'v'), ('lpush', key, 'wrong type'), ('eval', APPEND, 1, key, 'w'), ('mset', key, 1, 'half'), ('mget', key, 'text', key),

@@ -48,7 +48,7 @@ STORIES = [
     (f'XADD a 1-1 f v; {GROUP}', READ_GROUP, 'XGROUP DESTROY a g'),
     (GROUP, READ_GROUP, 'DEL a'),
     (GROUP, READ_GROUP, 'SET a text'),
-    # Nothing overtakes a waiter, whether the pipeline goes as single commands or as a series.
+    # Nothing overtakes a waiter, whether the pipeline goes as single commands or as a list.
     *(('', 'BLPOP a 0', f'RPUSH a 1; {then}{padding}') for padding in ('', '; EXISTS b' * 10) for then in (
         'LLEN a', 'LPOP a', 'DEL b a', 'FLUSHDB', 'DBSIZE', 'KEYS *', 'RANDOMKEY', 'SET a text', 'PEXPIRE a 0', 'RENAMENX a a', 'MULTI; LTRIM a 1 0; LLEN a; EXEC',
         '''EVAL "return redis.call('RPOP', KEYS[1])" 1 a''')),

@@ -37,7 +37,7 @@ final class TestSink: RequestTaker, NodeDesk {
     /// What was said to be asked for soon.
     private(set) var expected: [[UInt8]] = []
 
-    func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) {}
+    func submit(_ bundle: CommandBundle, mayShare: Bool, token: UInt64) { due.append((token, .refused(.otherSlot))) }
     func giveBack(_ procedure: Procedure, in slot: Slot) {}
     func onConnectionOpened(token: UInt64) {}
     func abandonRequests(before ends: [UInt64]) {}

@@ -222,11 +222,11 @@ package final class ClientConnection {
         clients.willHandOver()
         if clients.pauses.isActive, phase == .serving, !clients.pauses.admits(self) { return wait() }
         if clients.abandoned.isInputSuspect, clients.abandoned.dropsSuspectInput(of: self) { return }
-        let bytes: Int = conversation.pendingBytes
+        let bytes: Int = conversation.untakenBytes
         guard bytes >= Intake.bulkBytesMin, phase == .serving else { return takeRequests() }
         guard clients.intake.admits(self) else { return pause() }
         takeRequests()
-        clients.intake.note(bytes - conversation.pendingBytes, of: self)
+        clients.intake.note(bytes - conversation.untakenBytes, of: self)
     }
 
     @inline(__always)

@@ -26,6 +26,8 @@ package protocol Conversation: AnyObject {
     var isChangingUsers: Bool { get }
     /// The buffered input.
     var pendingBytes: Int { get }
+    /// Those of them that no open request stands for.
+    var untakenBytes: Int { get }
     /// The sequence of the next request.
     var nextSequence: UInt64 { get }
 
@@ -67,6 +69,7 @@ package protocol Conversation: AnyObject {
 }
 
 extension Conversation {
+    package var untakenBytes: Int { pendingBytes }
     package var isMuted: Bool { false }
     package var isChangingUsers: Bool { false }
     package func followLayout() {}

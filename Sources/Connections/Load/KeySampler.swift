@@ -53,11 +53,10 @@ package final class KeySampler {
     @inline(never)
     func note(_ requests: UnsafeBufferPointer<RequestView>, count: Int) {
         for index in 0..<count {
-            guard let weight = draw() else { continue }
             let request: RequestView = requests[index]
             if case .command(let command) = request.kind {
-                add(command, weight: weight)
-            } else {
+                note(command)
+            } else if let weight = draw() {
                 add(KeyLabel(entry: request.key, in: request.slot), isWrite: request.isWrite, weight: weight)
             }
         }
@@ -82,7 +81,7 @@ package final class KeySampler {
     @inline(never)
     func note(_ bundle: CommandBundle) {
         _ = bundle.commands.forEach { item in
-            if let weight = draw() { add(item.command, weight: weight) }
+            note(item.command)
             return true
         }
     }
@@ -99,8 +98,11 @@ package final class KeySampler {
         return exchange(&weight, with: stride)
     }
 
-    private func add(_ view: CommandView, weight: Int) {
+    private func note(_ view: CommandView) {
+        let single: Int? = view.isList ? nil : draw()
+        guard view.isList || single != nil else { return }
         _ = view.forEachCommand { arguments in
+            guard let weight = single ?? draw() else { return true }
             add(RESPCommand(count: arguments.count) { arguments[$0] }, in: view.database, weight: weight)
             return true
         }

@@ -157,8 +157,8 @@ final class RequestSampler: RequestTaker {
         switch request.kind {
         case .get: CommandTable.find(ArraySlice("get".utf8))?.place
         case .set: CommandTable.find(ArraySlice("set".utf8))?.place
-        // Its connection times the EXEC.
-        case .command(let command) where command.isTransaction: nil
+        // Its connection times a list.
+        case .command(let command) where command.isList: nil
         case .command(let command):
             command.resp.withCommand(at: 0, bulkBytesMax: Limits.largeValueBytes) { arguments, _ in
                 CommandTable.find(arguments[0])?.place ?? -1

@@ -47,8 +47,8 @@ extension Coordinator {
     /// - Returns: false if nothing was done.
     @inline(__always)
     func gatherOwn(_ request: RequestView, token: UInt64, for replica: Replica) -> Bool {
-        guard request.mayShareEntry,
-            ownWrites != nil || (replica.memberCount > 1 || replicator.isPersistent) && service.sharedWrites.mayTake(request)
+        guard request.isWrite,
+            ownWrites != nil || (replica.memberCount > 1 || replicator.isPersistent) && service.sharedWrites.isEnabled
         else { return false }
         guard request.isShort else {
             runOwnWrites()

@@ -21,7 +21,7 @@ extension Coordinator {
         var count = 0
         while count < requests.count {
             let request = requests[count]
-            if ownWrites != nil, !request.mayShareEntry, !replicator.has(.readPastOwnWrites) {
+            if ownWrites != nil, !request.isWrite, !replicator.has(.readPastOwnWrites) {
                 runOwnWrites()
                 mayWait = isAnyWaiting
             }

@@ -160,7 +160,9 @@ package struct ConnectionOrder {
     /// In a ring of several shards, the commands that have waited can go together as one bundle.
     /// - Returns: how many may; nil if the next has to go by itself.
     package mutating func offerBundle(behind open: Range<UInt64>) -> Int? {
-        guard isStrict, !isOneLog, open.isEmpty, !hasOpenBundle || has(.passOpenBundles) else { return nil }
+        guard isStrict || heldSequence == open.upperBound, !isOneLog, open.isEmpty, !hasOpenBundle || has(.passOpenBundles) else {
+            return nil
+        }
         guard bundleUnitsMax <= 1 else { return bundleUnitsMax }
         bundleUnitsMax = 2
         return nil

@@ -38,7 +38,7 @@ package final class CommandInfo: Sendable {
     package let addsData: Bool
     package let mayWait: Bool
     /// Whether it is the same among other commands of a procedure as by itself.
-    package let isForSeries: Bool
+    package let isForLists: Bool
     /// Whether its only key is its first argument.
     package let hasOneKey: Bool
     /// The argument that says how many keys follow, if it has no others.
@@ -75,8 +75,8 @@ package final class CommandInfo: Sendable {
         mayRelocate = ["copy", "move", "swapdb"].contains(page.name)
         replacesDatabases = ["flushdb", "flushall", "swapdb"].contains(page.name)
         switch kind {
-        case .data, .script: isForSeries = !isContainer && !mayRelocate
-        case .node, .session: isForSeries = false
+        case .data, .script: isForLists = !isContainer && !mayRelocate
+        case .node, .session: isForLists = false
         }
         isOnStrings = if case .data = kind { !Self.collectionCommands.contains(page.name) } else { false }
         merge = Self.merges[page.name]
@@ -92,7 +92,12 @@ package final class CommandInfo: Sendable {
     package func isBareGetOrSet(argumentCount: Int) -> Bool { place < 2 && argumentCount == 2 + place }
 
     /// Whether it touches no slot but those of the keys that it names.
-    package var keepsToItsSlot: Bool { isForSeries && kind.isData && !hasHiddenKeys }
+    package var keepsToItsSlot: Bool { isForLists && kind.isData && !hasHiddenKeys }
+
+    /// - Parameter script: the one that the command runs, if any.
+    package func isWrite(running script: Script?) -> Bool {
+        if case .script(let kind) = kind { !kind.isReadOnly && script?.isReadOnly == false } else { isWrite }
+    }
 
     /// True for XINFO and the like, whose key follows a subcommand.
     var isContainerOnKeys: Bool { isContainer && kind.isData }

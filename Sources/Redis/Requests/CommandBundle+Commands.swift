@@ -41,14 +41,11 @@ extension CommandBundle {
         shards: ShardMap?
     ) -> Bool {
         // Only the session checks a subcommand, so one that is still in the read buffer stays out.
-        guard info.isForSeries || info.isContainerOnKeys && resp == nil, !info.hasHiddenKeys, !info.mayWait(with: arguments)
+        guard info.isForLists || info.isContainerOnKeys && resp == nil, !info.hasHiddenKeys, !info.mayWait(with: arguments)
         else { return false }
         var flags: CommandView.Flags = version == .three ? .resp3 : []
-        if info.isWrite { flags.insert(.writes) }
-        if case .script(let kind) = info.kind {
-            guard let script else { return false }
-            if !kind.isReadOnly, !script.isReadOnly { flags.insert(.writes) }
-        }
+        guard info.kind.isData || script != nil else { return false }
+        if info.isWrite(running: script) { flags.insert(.writes) }
         if let merge = info.merge, arguments.count > 1 + info.keyStep {
             return split(arguments, step: info.keyStep, merge, flags)
         }

@@ -127,7 +127,7 @@ package struct RedisSession: ~Copyable {
     /// Whether commands on keys are simply queued.
     package var isQueueing: Bool { queue != nil && isUndisturbed }
 
-    /// Does what `take` would do with a command that is `isForSeries` and has the right number of arguments, but writes no reply.
+    /// Does what `take` would do with a command that is `isForLists` and has the right number of arguments, but writes no reply.
     /// - Precondition: `isQueueing`.
     /// - Returns: false if nothing was done, because `take` may refuse the command.
     package mutating func tryToQueue(_ command: RESPCommand, _ info: CommandInfo) -> Bool {

@@ -62,7 +62,7 @@ final class CommandTimer {
     func didDispatch(_ command: RESPCommand, since: UInt64) {
         // A queued command has not run yet, and a blocking command is expected to be slow.
         guard conversation.session.queuedCommands <= 0, !(hasJob && command.waitsForCopies),
-            conversation.job?.series?.mayWait != true
+            conversation.job?.sentCommand?.info.mayWait != true
         else { return }
         // Logins are slow by design too, and an unauthenticated client could fill the log with them.
         guard !hasJob || clients.access.tries[conversation.place] == nil else { return }

@@ -47,12 +47,8 @@ enum FlushWatch {
     }
 
     /// Reports what the scripts of a procedure have run.
-    static func observe(
-        _ outcome: Outcome, of procedure: Procedure, sentOn connection: @autoclosure () -> ClientConnection?,
-        to ring: (any RingView)?
-    ) {
-        guard !procedure.scripts.isEmpty, let flushes = outcome.procedureReply?.scriptFlushes else { return }
-        for flush in flushes {
+    static func observe(_ outcome: Outcome, sentOn connection: @autoclosure () -> ClientConnection?, to ring: (any RingView)?) {
+        for flush in outcome.procedureReply?.scriptFlushes ?? [] {
             guard let text = text(of: flush.command, database: flush.database) else { continue }
             let sender: ClientConnection? = connection()
             ring?.noteFlush(

@@ -6,8 +6,8 @@ protocol RedisJob: AnyObject {
     func begin(_ conversation: RedisConversation)
     /// True if the conversation may resume the command that this job has held back.
     var isOver: Bool { get }
-    /// The job as a series, which is faster than a cast.
-    var series: CommandSeries? { get }
+    /// The job as a `SentCommand`, which is faster than a cast.
+    var sentCommand: SentCommand? { get }
     /// The client sends nothing more, and may be gone.
     func hurry()
     /// The connection has closed.
@@ -16,7 +16,7 @@ protocol RedisJob: AnyObject {
 
 extension RedisJob {
     var isOver: Bool { false }
-    var series: CommandSeries? { nil }
+    var sentCommand: SentCommand? { nil }
     func hurry() {}
     func cancel() {}
 }

@@ -62,12 +62,12 @@ extension RedisNode {
             throw RedisFault("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR")
         }
         let id = try command.integer(2)
-        guard let series = conversations.first(where: { $0.session.id == id })?.job?.series, series.isWaiting else {
+        guard let sent = conversations.first(where: { $0.session.id == id })?.job?.sentCommand, sent.isWaiting else {
             return false
         }
         guard !isDryRun else { return true }
-        if isError { series.timeoutFault = RedisFault("UNBLOCKED client unblocked via CLIENT UNBLOCK") }
-        clients.endWaiting(series.token)
+        if isError { sent.timeoutFault = RedisFault("UNBLOCKED client unblocked via CLIENT UNBLOCK") }
+        clients.endWaiting(sent.token)
         return true
     }
 

@@ -34,9 +34,6 @@ package final class RedisNode {
     package var answersClusterProbes: Bool = false
     /// The SHA-1s of scripts that have used keys outside the slot that they were sent to.
     var spanningScripts: Set<[UInt8]> = []
-    package var hasPeers: () -> Bool = { true }
-    /// Whether consecutive writes share a log entry by themselves (`SharedWrites`), as far as this node can tell.
-    package var sharesEntries: () -> Bool = { false }
     /// The commands that CLIENT PAUSE holds, or nil if there is no pause.
     var pause: Pause.Scope? { didSet { updateTakesPlain() } }
     var pauseEnd = ContinuousClock.now
@@ -126,7 +123,7 @@ package final class RedisNode {
         case .randomKey: return .job(RandomKeyJob())
         case .flush, .flushAll:
             guard NodeCommand.isFlush(command) else { throw .syntax }
-            if let series = try conversation.flushOfOwnSlots(command) { return .job(series) }
+            if let flush = try conversation.flushOfOwnSlots(command) { return .job(flush) }
             writer.ok()
         case .script: return .job(try takeScript(command))
         case .function: return .job(FunctionJobs.running(function: command))

@@ -24,7 +24,7 @@ extension RedisConversation {
     /// True if a command waits for open commands of other slots.
     var isStrict: Bool { order.isStrict && !order.isOneLog }
 
-    /// True while a command that has waited is taken up. A write takes the commands behind it along as a series, since pairs such as
+    /// True while a command that has waited is taken up. It takes the commands behind it along, since pairs such as
     /// `GET k`, `SET k` would otherwise cost a commit each.
     var isResuming: Bool { order.heldSequence == answers.tail && answers.isEmpty }
 

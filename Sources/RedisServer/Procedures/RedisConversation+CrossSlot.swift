@@ -10,31 +10,25 @@ import TorcRequests
 extension RedisConversation {
     func send(_ command: RESPCommand, _ info: CommandInfo, acrossSlotsFrom slot: Slot) {
         if !isStrict, session.muting == .none, let read = SplitRead(command, info) { return send(read) }
-        let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
-        series.procedure.spansSlots = true
-        schedule(series)
+        let sent: SentCommand = SentCommand(command, info, nil, in: slot, of: self)
+        sent.procedure.spansSlots = true
+        schedule(sent)
     }
 
     /// A cluster client's FLUSHDB or FLUSHALL.
     /// - Returns: nil if this node leads no slot.
-    func flushOfOwnSlots(_ command: RESPCommand) throws(RedisFault) -> CommandSeries? {
+    func flushOfOwnSlots(_ command: RESPCommand) throws(RedisFault) -> SentCommand? {
         guard session.consistency != .all else { throw RedisFault("ERR a flush in cluster mode cannot have the consistency all") }
         guard let slot = redis.ring?.slotOfEachShard.first(where: walksOver), let info = CommandTable.find(command) else {
             return nil
         }
-        let series: CommandSeries = CommandSeries(command, info, nil, in: slot, of: self)
-        (series.procedure.spansSlots, series.procedure.flushesOwnShards) = (true, true)
-        return series
+        let sent: SentCommand = SentCommand(command, info, nil, in: slot, of: self)
+        (sent.procedure.spansSlots, sent.procedure.flushesOwnShards) = (true, true)
+        return sent
     }
 
     func maySpanSlots(_ script: Script?) -> Bool {
         !session.hasOneLog && script.map { redis.spanningScripts.contains($0.sha) } == true
-    }
-
-    /// Whether a command may go with the series before it, which keeps to its slot.
-    func mayJoin(_ info: CommandInfo) -> Bool {
-        guard !session.isInOneLog else { return true }
-        return isStrict ? info.keepsToItsSlot : !info.hasHiddenKeys
     }
 }
 

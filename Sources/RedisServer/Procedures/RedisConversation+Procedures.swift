@@ -7,10 +7,33 @@ import TorcProtocol
 import TorcRedis
 import TorcRequests
 
-/// Transactions, and scripts that have not run yet.
+/// Transactions and scripts that have passed the session.
 extension RedisConversation {
     /// Bytes of script texts that one connection may have under way.
     static let scriptBytesUnderWayMax: Int = 4 << 20
+
+    func carryOut(script command: RESPCommand, _ info: CommandInfo, in slot: Slot?) {
+        var script: Script?
+        if slot != nil, redis.pause == nil { command.withWord(1) { script = provenScript(named: $0, info) } }
+        do throws(RedisFault) {
+            guard let slot, let script else { return carryOut(try ProcedureCall(command, info, in: session.database)) }
+            if redis.redirects { try redis.redirect(slot, isRead: false, session) }
+            sendProcedure(of: command, info, script, to: slot)
+        } catch {
+            refuse(error)
+        }
+    }
+
+    /// The script that the command's first argument names, if it has run before and has kept to its slot.
+    func provenScript(named argument: UnsafeRawBufferPointer, _ info: CommandInfo) -> Script? {
+        guard case .script(let kind) = info.kind else { return nil }
+        retries.note(script: argument)
+        let script: Script? =
+            kind.isFunction
+            ? currentFunctions?.proven(argument)
+            : redis.scriptLease.isCurrent ? redis.scripts.proven(argument, kind) : nil
+        return redis.spanningScripts.isEmpty || !maySpanSlots(script) ? script : nil
+    }
 
     /// - Parameters:
     ///   - hasAskedRing: true if the scripts that this node lacks have been fetched.
@@ -86,7 +109,7 @@ extension RedisConversation {
     }
 
     /// Makes the rest of a pipeline wait for the replies so far, in two cases. Once a script that is called repeatedly has run,
-    /// further calls can share a series and so its text. And each procedure carries its texts,
+    /// further calls can share a list and so its text. And each procedure carries its texts,
     /// so a few kilobytes of EVALSHA could overflow a peer link.
     func paceScripts(sent bytes: Int, awaitsFirstRun: Bool) {
         scriptBytesUnderWay = (answers.count > 1 ? scriptBytesUnderWay : 0) + bytes
@@ -116,7 +139,7 @@ extension RedisConversation {
         let sentCount: UInt64? = redis.channels.router?.sentCount
         defer { awaitDelivery(since: sentCount) }
         prepared.note(outcome)
-        noteScriptReports(in: outcome, of: prepared.procedure)
+        if !prepared.procedure.scripts.isEmpty { noteScriptReports(in: outcome) }
         var writer = RESPWriter(prepared.procedure.version)
         prepared.call.write(outcome, at: now, to: &writer, serve: serve)
         noteError(writer.output, place: nil)

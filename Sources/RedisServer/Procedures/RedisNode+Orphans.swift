@@ -12,50 +12,32 @@ extension RedisNode {
     func addOrphan(_ open: RedisConversation.Open, token: UInt64) {
         let connection: ClientConnection? = clients.connection(at: ClientToken(rawValue: token).place)
         clients.orphans[token] = { [unowned self, weak connection] outcome in
-            if let procedure = Self.procedure(of: open) {
-                FlushWatch.observe(outcome, of: procedure, sentOn: connection, to: clients.ring)
-            }
+            FlushWatch.observe(outcome, sentOn: connection, to: clients.ring)
             completeOrphan(open, with: outcome)
-        }
-    }
-
-    private static func procedure(of open: RedisConversation.Open) -> Procedure? {
-        switch open {
-        case .procedure(let prepared, _, _): prepared.procedure
-        case .series(let series): series.procedure
-        default: nil
         }
     }
 
     private func completeOrphan(_ open: RedisConversation.Open, with outcome: Outcome) {
         noteLostMessages(of: open, outcome)
-        var unheard = RESPWriter(.two)
-        let now = Timestamp(milliseconds: 0)
-        switch open {
-        case .procedure(let prepared, _, _):
+        if case .procedure(let prepared, _, _) = open {
+            var unheard: RESPWriter = RESPWriter(.two)
             prepared.note(outcome)
-            prepared.call.write(outcome, at: now, to: &unheard, serve: publishOnly)
-        case .series(let series):
-            var reply = outcome.procedureReply
-            while reply?.next(publish: publishUnheard) != nil {}
-            _ = giveBack(outcome, of: series)
-        case .command, .bundle:
-            var reply: ProcedureReply? = outcome.procedureReply
-            while reply?.next(publish: publishUnheard) != nil {}
-        default: break
+            return prepared.call.write(outcome, at: Timestamp(milliseconds: 0), to: &unheard, serve: publishOnly)
         }
+        var reply: ProcedureReply? = outcome.procedureReply
+        while reply?.next(publish: publishUnheard) != nil {}
+        if case .sent(let sent) = open { _ = giveBack(outcome, of: sent) }
     }
 
     /// Pushes back the elements that a blocking command has popped for a client that has left.
     /// - Returns: whether there was anything.
-    func giveBack(_ outcome: Outcome, of series: CommandSeries) -> Bool {
-        var reply = outcome.procedureReply
-        guard series.mayWait else { return false }
-        var pushes = series.procedure.commands.compactMap { reply?.next { _ in }.flatMap($0.undoing) }
-        guard !pushes.isEmpty else { return false }
-        // A command that blocks on several slots is alone in its series, and has popped from one of them.
-        let (database, key): (Database, [UInt8]) = (series.procedure.database, pushes[0][1])
-        pushes.reverse()
+    func giveBack(_ outcome: Outcome, of sent: SentCommand) -> Bool {
+        var reply: ProcedureReply? = outcome.procedureReply
+        guard sent.info.mayWait, let push = reply?.next(publish: { _ in }).flatMap(sent.procedure.commands[0].undoing) else {
+            return false
+        }
+        let (database, key): (Database, [UInt8]) = (sent.procedure.database, push[1])
+        var pushes: [RESPCommand] = [push]
         if let expiry = reply?.removedExpiry {
             guard clients.time.map({ $0 < expiry }) != false else { return true }
             pushes.append(RESPCommand([Array("pexpireat".utf8), key, Array("\(expiry.milliseconds)".utf8), Array("nx".utf8)]))
@@ -85,16 +67,19 @@ extension RedisNode {
 
     /// Tells the subscribers if a request may have committed messages that this node cannot publish.
     func noteLostMessages(of open: RedisConversation.Open, _ outcome: Outcome) {
-        guard case .unknown = outcome else { return }
-        let mayPublish: Bool =
-            switch open {
-            case .procedure(let prepared, _, _):
-                prepared.call.transaction?.publishes == true || !prepared.procedure.scripts.isEmpty
-            case .series(let series): !series.procedure.scripts.isEmpty
-            case .bundle, .command(_, _, publishes: true): true
-            default: false
-            }
-        if mayPublish { channels.router?.onUnknownCommit() }
+        if case .unknown = outcome, open.mayPublish { channels.router?.onUnknownCommit() }
+    }
+}
+
+extension RedisConversation.Open {
+    fileprivate var mayPublish: Bool {
+        switch self {
+        case .procedure(let prepared, _, _): prepared.call.transaction?.publishes == true || !prepared.procedure.scripts.isEmpty
+        case .sent(let sent): !sent.procedure.scripts.isEmpty
+        case .transaction(let open): open.runsScript
+        case .command(_, _, let runsScript), .pipeline(let runsScript): runsScript
+        default: false
+        }
     }
 }
 
@@ -103,10 +88,10 @@ extension RedisConversation {
         for sequence in (answers.tail - UInt64(answers.count))..<answers.tail {
             guard let open = answers.waiting(sequence) else { continue }
             switch open {
-            case .procedure, .series, .bundle, .command(_, _, publishes: true):
-                redis.addOrphan(open, token: ClientToken(place: place, sequence: sequence).rawValue)
-            default: break
+            case .procedure, .sent: break
+            default: guard open.mayPublish else { continue }
             }
+            redis.addOrphan(open, token: ClientToken(place: place, sequence: sequence).rawValue)
         }
     }
 }

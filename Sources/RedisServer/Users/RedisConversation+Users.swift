@@ -13,7 +13,7 @@ extension RedisConversation {
         ahead.rights = rights
         reader.isOfGuest = rights?.isOfGuest == true
         guard let rights else { return true }
-        var commands = [job, nextJob].flatMap { $0?.series?.commandsLeft ?? [] }.map(Demand.command)
+        var commands = [job, nextJob].flatMap { $0?.sentCommand?.procedure.commands ?? [] }.map(Demand.command)
         if session.listening.contains(.monitor) { commands.append(Demand("monitor")) }
         return rights.denial(of: commands, in: session.database) == nil
             && subscriber?.topics.all.allSatisfy { rights.allows(listeningTo: $0.0) } != false
@@ -42,11 +42,9 @@ extension RedisConversation {
     }
 
     /// Logs the flushes that the client's scripts ran at the leader, and the ACL denials that they met.
-    func noteScriptReports(in outcome: Outcome, of procedure: Procedure) {
-        guard !procedure.scripts.isEmpty else { return }
+    func noteScriptReports(in outcome: Outcome) {
         if let tracker { redis.tracking.track(readsOf: outcome, for: tracker) }
-        FlushWatch.observe(outcome, of: procedure, sentOn: clients.connection(at: place), to: clients.ring)
-        guard procedure.rights != nil else { return }
+        FlushWatch.observe(outcome, sentOn: clients.connection(at: place), to: clients.ring)
         for denial in outcome.procedureReply?.denials.compactMap(Denial.init(bytes:)) ?? [] {
             clients.access.note(denial, in: .lua, at: place)
         }

@@ -56,15 +56,6 @@ extension RequestView {
 
     package var isSetWithVersion: Bool { if case .set = kind { showsVersion } else { false } }
 
-    /// Whether it is a write that may share its log entry with others.
-    package var mayShareEntry: Bool {
-        switch kind {
-        case .get, .other: false
-        case .set: true
-        case .command(let command): command.isWrite
-        }
-    }
-
     /// Whether it has a place among the requests of its slot: any copy answers reads at `one`.
     package var isInOrder: Bool { consistency != .one || isWrite }
 }

@@ -1,13 +1,13 @@
 import TorcBase
 import TorcModel
 
-/// One command, or the commands of a transaction, in the bytes that the client sent. It stands for a procedure of just those, and is valid
-/// only within the call that is given it.
+/// One command, or those of a transaction or pipeline, in the bytes that the client sent. It is the borrowed form of a `Procedure`, and
+/// is valid only within the call that is given it.
 package struct CommandView {
     package static let argumentCountMax: Int = 64
 
     package let resp: UnsafeRawBufferPointer
-    /// The script that it runs, which somebody else keeps alive.
+    /// The only script that its commands run. Somebody else keeps it alive.
     package let script: Unmanaged<Script>?
     package let database: Database
     package let flags: Flags
@@ -23,6 +23,8 @@ package struct CommandView {
         package static var resp3: Flags { Flags(rawValue: 4) }
         /// The bytes are what stood between MULTI and EXEC. The replies may come as one piece, or as one each.
         package static var transaction: Flags { Flags(rawValue: 8) }
+        /// As `Procedure.Manner.pipeline`.
+        package static var pipeline: Flags { Flags(rawValue: 16) }
     }
 
     package init(_ resp: UnsafeRawBufferPointer, script: Script? = nil, in database: Database, _ flags: Flags) {
@@ -33,7 +35,9 @@ package struct CommandView {
     }
 
     package var isWrite: Bool { flags.contains(.writes) }
-    package var isTransaction: Bool { flags.contains(.transaction) }
+    package var isPipeline: Bool { flags.contains(.pipeline) }
+    /// True for a transaction or pipeline.
+    package var isList: Bool { !flags.isDisjoint(with: [.transaction, .pipeline]) }
     package var version: RESPVersion { flags.contains(.resp3) ? .three : .two }
 
     /// - Returns: nil if the bytes are no command, which only a peer can cause.
@@ -57,19 +61,33 @@ package struct CommandView {
 
     /// A copy that can wait, and be sent again.
     package var procedure: Procedure {
-        var commands: [RESPCommand] = []
-        let isWhole: Bool = forEachCommand { arguments in
-            commands.append(RESPCommand(count: arguments.count) { arguments[$0] })
-            return true
-        }
-        var procedure: Procedure = Procedure(isWhole ? commands : [], in: database, version, isWrite: isWrite)
-        procedure.manner = isTransaction ? .whole : .alone
+        var procedure: Procedure = Procedure(commands, in: database, version, isWrite: isWrite)
+        procedure.manner = !isList ? .alone : isPipeline ? .pipeline : .whole
         if flags.contains(.addsData) { procedure.need = .room }
         if let script {
-            procedure.scripts = [script.takeUnretainedValue()]
+            procedure.scripts = Array(repeating: script.takeUnretainedValue(), count: procedure.commands.count)
             procedure.lossesMax = Procedure.lossesOfProvenScriptMax
         }
         return procedure
+    }
+
+    /// The commands of a list share one copy. Empty if the bytes are malformed.
+    private var commands: [RESPCommand] {
+        guard isList else { return withArguments { arguments in [RESPCommand(count: arguments.count) { arguments[$0] }] } ?? [] }
+        var (scanner, arguments, commands): (RESPScanner, [Range<Int>], [Range<Int>]) = (
+            RESPScanner(bytes: resp, position: 0), [], []
+        )
+        arguments.reserveCapacity(resp.count / 8)
+        commands.reserveCapacity(16)
+        while scanner.position < resp.count {
+            guard let count = scanner.count() else { return [] }
+            for _ in 0..<count {
+                guard let argument = scanner.bulk(max: Limits.largeValueBytes) else { return [] }
+                arguments.append(argument)
+            }
+            commands.append(arguments.count - count..<arguments.count)
+        }
+        return commands.map(RESPCommand(resp, words: arguments).part)
     }
 }
 

@@ -6,9 +6,11 @@ package struct Procedure: Equatable, Sendable {
     package enum Manner: Equatable, Sendable {
         /// A transaction: all its commands, none of which waits.
         case whole
-        /// Each command stands alone. The only one may wait, or be answered in pieces. Of several only the first ones may be run, or
-        /// none: those that have a reply.
+        /// One command, which may wait, or be answered in pieces.
         case alone
+        /// Commands that each get the reply and the limits that they would have alone. The leader may run only the first ones, or none,
+        /// and answers with a `PipelineReply`.
+        case pipeline
         /// A blocking command that has waited, with the number of the waiter that was woken.
         case woken(UInt64)
         /// More of a long reply.
@@ -111,6 +113,7 @@ extension Procedure: WireFormat {
         switch manner {
         case .whole: writer.write(UInt8(0))
         case .alone: writer.write(UInt8(1))
+        case .pipeline: writer.write(UInt8(4))
         case .woken(let number):
             writer.write(UInt8(2))
             writer.write(number)
@@ -140,6 +143,7 @@ extension Procedure: WireFormat {
         case 1: manner = .alone
         case 2: manner = .woken(try reader.readUInt64())
         case 3: manner = .piece(try reader.read())
+        case 4: manner = .pipeline
         default: throw .invalid("procedure")
         }
     }

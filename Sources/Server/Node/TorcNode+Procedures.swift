@@ -24,11 +24,6 @@ extension TorcNode {
         redis.runner.report = { [unowned redis] in redis.reportToScript($0, $1, $2) }
         redis.runner.clock = { [unowned self] in TurnClock.read(loop).microseconds }
         let coordinator: Coordinator = ringNode.coordinator
-        redis.hasPeers = { [unowned replicator = ringNode.replicator] in !replicator.hasNoPeers }
-        redis.sharesEntries = { [unowned service = ringNode.service] in
-            service.sharedWrites.isEnabled && !service.earlyAnswers.asyncDatabases.areAny
-                && (service.replicator.isPersistent || !service.replicator.hasNoPeers)
-        }
         coordinator.crossSlot.mayEscalate = { [unowned redis] in redis.mayEscalate($0) }
         redis.runner.log = { [log = log.unrecorded] line, level in
             let text = "a script says: " + line

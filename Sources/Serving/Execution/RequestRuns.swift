@@ -47,7 +47,7 @@ package final class RequestRuns: ReplicatorAccess {
             for index in requests.indices {
                 let (request, address): (RequestView, RequestRun.Address) = (requests[index], addresses[index])
                 let id: RequestID = RequestID(origin: run.origin, number: address.number)
-                if mayShare, request.mayShareEntry, sharedWrites.isOpen || isFollowedByWrite(index, in: requests),
+                if mayShare, request.isWrite, sharedWrites.isOpen || isFollowedByWrite(index, in: requests),
                     share(request, address, as: id, of: run, from: origin)
                 {
                     continue
@@ -67,7 +67,7 @@ package final class RequestRuns: ReplicatorAccess {
     /// A write that nothing can join is cheaper without a group.
     @inline(__always)
     private func isFollowedByWrite(_ index: Int, in requests: UnsafeBufferPointer<RequestView>) -> Bool {
-        index + 1 < requests.count && requests[index + 1].mayShareEntry
+        index + 1 < requests.count && requests[index + 1].isWrite
             && replicator.shard(of: requests[index + 1].slot) == replicator.shard(of: requests[index].slot)
     }
 

@@ -148,10 +148,15 @@ final class SharedWriteTests: XCTestCase {
         XCTAssertEqual(events.prefix(3), ["new k", "set k", "set k"])
     }
 
-    func test_asyncDatabase_keepsOnlyItsOwnWritesFromSharing() {
-        for (database, entries) in [(DatabaseRing.two, 1), (DatabaseRing.one, 3 as UInt64)] {
+    func test_asyncDatabase_sharesEntries_andOnlyItsWritesAreAnsweredEarly() {
+        for (database, reply) in [(DatabaseRing.two, nil), (DatabaseRing.one, ":3 :4 +OK")] {
             let ring = DatabaseRing { $0.serving.alwaysAsync = database }
-            XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, entries)
+            XCTAssertEqual(run("incr n; incr n; SET k 1", at: ring.followers[0], in: ring).entries, 1)
+            let leader = ring.leader
+            ring.nodes.isSilenced = { $0 !== leader }
+            let replies = send("incr n; incr n; SET k 1", to: leader, in: ring)
+            ring.nodes.run(for: .milliseconds(20))
+            XCTAssertEqual(replies(), reply)
         }
     }
 

@@ -62,10 +62,15 @@ final class HeldWriteTests: RedisTestCase {
         run { self.sink.pending.map(\.operation.isWrite) == [true] }
     }
 
-    func test_writesBehindARead_goAsOneSeries() throws {
+    func test_writesBehindARead_goAsOneList() throws {
         clients.layout = .oneShard
         let removals = String(repeating: "HDEL h x;", count: 8)
         XCTAssertEqual(try rounds(of: arrays("GET k;" + removals)), "r w")
+    }
+
+    func test_pushes_waitForEarlierWritesOfOtherSlots_alsoAsAList() throws {
+        XCTAssertEqual(try rounds(of: arrays("HSET a f 1; HSET b f 1; PING; RPUSH q 1; RPUSH q 2")), "ww w")
+        XCTAssertEqual(try rounds(of: arrays("MULTI; HSET a f 1; EXEC; MULTI; INCR b; EXEC; MULTI; RPUSH q 1; EXEC")), "ww w")
     }
 
     func test_commandsThatGoInParts_keepTheOrderOfEachPart() throws {

@@ -72,9 +72,10 @@ extension Executor {
         let view: ProcedureView = writeSets.begin(replica.log.position, in: slot, of: replica)
         defer { view.draft.end() }
         view.verifiesEntries = false
-        // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them.
+        // Large replies go as procedures, where `Limits.heldReadBytesMax` bounds them. A connection has only one pipeline open.
         guard let result = cold.attempt({ runner.run(command, on: view) }) ?? nil, result.withMessages == nil, failure == nil,
-            result.reply.count <= Limits.largeValueBytes, !view.hasEnteredOthers, !integrity.hasCorruptEntry(replica)
+            result.reply.count <= Limits.largeValueBytes || command.isPipeline, !view.hasEnteredOthers,
+            !integrity.hasCorruptEntry(replica)
         else {
             view.draft.isVoid = true
             return false

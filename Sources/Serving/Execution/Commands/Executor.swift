@@ -83,7 +83,8 @@ package final class Executor: ReplicatorAccess {
             if !cold.hasMissed { runState.awaited = .promise(queues) }
             return answer
         }
-        guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, runState.overrun != slot, !cold.hasMissed,
+        guard lockTable.mayBlock(slot, replica) || lockTable.mayHoldDatabases, runState.overrun != slot || !procedure.mayRunLong,
+            !cold.hasMissed,
             let needed = conflict(of: view, isWrite: procedure.isWrite, replica)
         else { return answer }
         (runState.awaited, view.draft.isVoid) = (needed, true)

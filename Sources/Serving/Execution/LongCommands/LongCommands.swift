@@ -255,6 +255,6 @@ package final class LongCommands: ReplicatorAccess {
 }
 
 extension Procedure {
-    /// A piece of a long reply is short, and needs its snapshot.
-    var mayRunLong: Bool { if case .piece = manner { false } else { !isInquiry } }
+    /// A piece of a long reply is short, and needs its snapshot. A pipeline ends before a long command.
+    var mayRunLong: Bool { if case .piece = manner { false } else { !isInquiry && manner != .pipeline } }
 }

@@ -20,6 +20,8 @@ package final class SharedWrites: ReplicatorAccess {
         let version: Version
         /// The id of the first write.
         let first: RequestID
+        /// Whether its writes are answered before the commit (`EarlyAnswers`).
+        let isEarly: Bool
         /// Whether members need not remember the ids (`RequestID.isOfPrimary`).
         var isOfPrimary: Bool
         /// True once the client of one of its writes will be told the version.
@@ -54,17 +56,13 @@ package final class SharedWrites: ReplicatorAccess {
     /// False while keys may be cold, since one of those would void the whole write set.
     package var isEnabled: Bool { !replicator.isBeyondMemory }
 
-    /// An early answer cannot wait for the other writes.
-    @inline(__always)
-    package func mayTake(_ request: RequestView) -> Bool {
-        isEnabled && !(earlyAnswers.asyncDatabases.areAny && earlyAnswers.asyncDatabases.cover(request))
-    }
-
     var isOpen: Bool { !writes.isEmpty }
 
     /// Whether the open group could take that request.
     func hasRoom(for request: RequestView, as id: RequestID, in replica: Replica?) -> Bool {
-        guard let last = writes.last?.number, group?.replica === replica, let first = group?.first.number else { return false }
+        guard let last = writes.last?.number, let replica, group?.replica === replica, let first = group?.first.number,
+            group?.isEarly == earlyAnswers.allows(request, in: replica)
+        else { return false }
         let draft: Draft = writeSets.view.draft
         return id.number > last && id.number - first <= SharedAnswers.distanceMax && writes.count < Self.writesMax
             && draft.count < Self.recordsMax && draft.changedBytes < Self.changedBytesMax
@@ -81,8 +79,8 @@ package final class SharedWrites: ReplicatorAccess {
     /// - Precondition: no group is open, or it has room.
     /// - Returns: false if nothing was done.
     func add(_ request: RequestView, as id: RequestID, from origin: Origin, in replica: Replica) -> Bool {
-        guard mayTake(request), !clearance.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
-            isOpen || open(replica, at: request.slot, first: id, from: origin)
+        guard !clearance.mayMeetLock(in: request.slot, replica), !keyspace.mayBeFlushing(request.slot),
+            isOpen || open(replica, for: request, as: id, from: origin)
         else { return false }
         let view: ProcedureView = writeSets.view
         view.advance(to: request.slot)
@@ -99,15 +97,16 @@ package final class SharedWrites: ReplicatorAccess {
         return true
     }
 
-    private func open(_ replica: Replica, at slot: Slot, first: RequestID, from origin: Origin) -> Bool {
+    private func open(_ replica: Replica, for request: RequestView, as first: RequestID, from origin: Origin) -> Bool {
         guard clearance.takesData(replica),
             clearance.isLedSteadily(replica) || clearance.isFollowed(replica, by: replica.memberCount / 2),
             let leadership = replica.leadership,
             leadership.phase == .open, replicator.hasRoom(replica), let version = replica.nextVersion
         else { return false }
         group = Group(
-            replica: replica, leadership: leadership, version: version, first: first, isOfPrimary: origin == .coordinator)
-        _ = writeSets.begin(version, in: slot, of: replica)
+            replica: replica, leadership: leadership, version: version, first: first,
+            isEarly: earlyAnswers.allows(request, in: replica), isOfPrimary: origin == .coordinator)
+        _ = writeSets.begin(version, in: request.slot, of: replica)
         writeSets.allowPatches()
         return true
     }
@@ -151,8 +150,13 @@ package final class SharedWrites: ReplicatorAccess {
         let id: RequestID = RequestID(origin: group.first.origin, number: last)
         let entry: LogEntry = LogEntry(
             writeSets.view.draft, request: group.isOfPrimary ? id.ofPrimary : id, key: [], answer: rememberedAnswer(last: last))
-        replicator.propose(entry, in: group.replica, group.leadership)
-        for write in writes { writePath.answerOnceCommitted(write, group.replica, group.leadership) }
+        if group.isEarly {
+            earlyAnswers.propose(entry, in: group.replica, group.leadership)
+            for write in writes { writePath.responder.answer(write) }
+        } else {
+            replicator.propose(entry, in: group.replica, group.leadership)
+            for write in writes { writePath.answerOnceCommitted(write, group.replica, group.leadership) }
+        }
         return nil
     }
 

@@ -89,9 +89,12 @@ package final class WritePath: ReplicatorAccess {
 
     /// Whether the answer goes straight to a client. Otherwise the coordinator goes on to a step that may rely on the commit.
     private func endsRequest(_ request: ForwardedRequest, _ answer: BriefAnswer) -> Bool {
-        guard request.lane != .own, !request.operation.isStep else { return false }
-        guard case .procedure(let procedure) = request.operation, procedure.manner != .whole else { return true }
-        return answer.withReply { _ in }
+        switch request.operation {
+        case .crossSlot(.bundle(.prepare(let part, let participants, _))): participants.count == 1 && part.holdings.isEmpty
+        case _ where request.lane == .own || request.operation.isStep: false
+        case .procedure(let procedure): procedure.manner == .whole || procedure.manner == .pipeline || answer.withReply { _ in }
+        default: true
+        }
     }
 
     /// The log entry of a write, and its whole answer.

@@ -5,7 +5,8 @@ extension Procedure {
     /// Whether it is a transaction that a server would send straight from its read buffer.
     var mayRunFromBuffer: Bool {
         manner == .whole && expectations.isEmpty && !spansSlots
-            && commands.allSatisfy { CommandTable.find($0).map { $0.keepsToItsSlot && !$0.mayWait } == true }
+            && scripts.allSatisfy { $0 === scripts[0] }
+            && commands.allSatisfy { CommandTable.find($0).map { $0.isForLists && !$0.hasHiddenKeys && !$0.mayWait } == true }
     }
 }
 

@@ -40,13 +40,13 @@ final class AsyncTests: XCTestCase {
         for host in ring.nodes.hosts { XCTAssertEqual(ring.replica(at: host)?.keys, 1) }
     }
 
-    func test_take_ofPlainWrites_answersWithinTheCall_andGivesEachItsOwnID() throws {
+    func test_take_ofPlainWrites_answersWithinTheTurn_andKeepsTheIDOfEach() throws {
         ring = DatabaseRing { $0.serving.alwaysAsync = .zero }
         let (leader, key) = (ring.leader, Array("{db1}a".utf8))
-        ring.nodes.turn(leader) { _ in
-            leader.take([(key, [1]), (key, [2]), (key, [3])], token: 1)
-            XCTAssertEqual((1...3).count { leader.answers[$0] != nil }, 3)
-        }
+        leader.messages = []
+        ring.nodes.turn(leader) { _ in leader.take([(key, [1]), (key, [2]), (key, [3])], token: 1) }
+        XCTAssertEqual((1...3).count { leader.answers[$0] != nil }, 3)
+        XCTAssertEqual(leader.messages.count, 0)
         let replica = try XCTUnwrap(ring.replica(at: leader))
         XCTAssertEqual(Set(replica.log.entries(after: replica.log.commit).map(\.request)).count, 3)
     }

@@ -267,13 +267,6 @@ final class ProcedureTests: XCTestCase {
         XCTAssertTrue(replies(to: token - 1) == ["*2000" + String(repeating: element, count: 2_000)])
     }
 
-    func test_series_endsBeforeACommandThatNeedsPieces() {
-        fillList(2_000)
-        submit(commands("llen list", "lrange list 0 -1", "del list"), at: hosts[1])
-        XCTAssertEqual(replies(to: token), [":2000"])
-        XCTAssertEqual(run("return redis.call('llen', 'list')"), ":2000")
-    }
-
     func test_copy_ofAListWithPages_outlivesItsSource() {
         fillList(50)
         XCTAssertEqual(

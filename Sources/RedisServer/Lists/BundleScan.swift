@@ -4,7 +4,7 @@ import TorcRedis
 import TorcRequests
 
 /// Looks ahead in a connection's input for commands and whole transactions that can go as one bundle. It consumes nothing.
-struct PipelineScan {
+struct BundleScan {
     /// So many commands on one slot are better sent as they are.
     private static let sameSlotMax: Int = 128
     private static let commandsMax: Int = 4_096
@@ -43,9 +43,9 @@ struct PipelineScan {
     private var isWorthwhile: Bool { bundle.spansSlots || !transactions.isEmpty || !bundle.commands.scripts.isEmpty }
 
     private mutating func add(_ arguments: CommandBundle.Arguments, _ resp: UnsafeRawBufferPointer) -> Bool {
-        guard let info = CommandTable.find(arguments[0]), info.accepts(count: arguments.count), isAllowed(arguments, info) else {
-            return false
-        }
+        guard let info = CommandTable.find(arguments[0]), info.accepts(count: arguments.count),
+            conversation.isAllowed(arguments, info)
+        else { return false }
         switch (info.kind, open) {
         case (.session(.multi), nil) where conversation.session.watched.isEmpty:
             open = (bundle.savepoint, size, places.count, bundle.replyCount)
@@ -62,15 +62,10 @@ struct PipelineScan {
         return true
     }
 
-    private func isAllowed(_ arguments: CommandBundle.Arguments, _ info: CommandInfo) -> Bool {
-        guard let rights = conversation.session.rights else { return true }
-        return rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: .zero) == nil
-    }
-
     /// A script's commands are checked where it runs, by an ACL that travels only with a procedure.
     private func script(of arguments: CommandBundle.Arguments, _ info: CommandInfo) -> Script? {
-        guard case .script(let kind) = info.kind, conversation.session.rights == nil else { return nil }
-        return conversation.provenScript(named: arguments[1], kind)
+        guard case .script = info.kind, conversation.session.rights == nil else { return nil }
+        return conversation.provenScript(named: arguments[1], info)
     }
 
     /// - Parameter next: writes the reply of the next command in the bundle.

@@ -15,6 +15,7 @@ struct TransactionReader {
         let slot: Slot
         let commandCount: UInt8
         let version: RESPVersion
+        let runsScript: Bool
 
         /// The replies to MULTI and to the queued commands.
         var repliesBeforeExec: Output {
@@ -27,15 +28,17 @@ struct TransactionReader {
     }
 
     private struct Block {
+        let body: ListScan
         let request: RequestView
-        /// Where its commands are among the indices in the command table, with MULTI and EXEC.
-        let places: Range<Int>
+        /// With MULTI and EXEC.
         let size: Int
     }
 
     private static let commandsMax: Int = 64
     private static let bytesMax: Int = 32 << 10
     private static let exec: RESPCommand = RESPCommand([Array("EXEC".utf8)])
+    private static let placeOfMulti: Int = CommandTable.find(ArraySlice("multi".utf8))?.place ?? -1
+    private static let placeOfExec: Int = CommandTable.find(exec)?.place ?? -1
 
     unowned(unsafe) let conversation: RedisConversation
 
@@ -49,13 +52,12 @@ struct TransactionReader {
     // MARK: Whole transactions
 
     private func sendBlocks(openMax: Int) -> Bool {
-        guard conversation.session.takesPlain, conversation.session.isInOneLog, conversation.session.watched.isEmpty,
-            conversation.seen == nil, conversation.tracker == nil
-        else { return false }
-        var (blocks, places, size): ([Block], [Int], Int) = ([], [], 0)
-        while blocks.count < LookAhead.countMax, let block = block(at: size, &places) {
+        guard conversation.takesInPlace, conversation.session.watched.isEmpty, conversation.tracker == nil else { return false }
+        var (blocks, size): ([Block], Int) = ([], 0)
+        while blocks.count < LookAhead.countMax, let block = block(at: size) {
             // A write waits for the reads before it.
             if block.request.isWrite, blocks.last?.request.isWrite == false { break }
+            guard block.body.mayHandOver(behind: blocks.lazy.map(\.request)) else { break }
             blocks.append(block)
             size += block.size
         }
@@ -64,54 +66,41 @@ struct TransactionReader {
             return false
         }
         let since: UInt64? = conversation.timer.start()
-        guard case let sent = blocks.prefix(submit(blocks, openMax: openMax)), let last = sent.last else { return false }
-        for place in places[..<last.places.upperBound] { conversation.redis.counters.take(place, isRejected: false) }
+        guard case let sent = blocks.prefix(submit(blocks, openMax: openMax)), !sent.isEmpty else { return false }
+        for block in sent {
+            conversation.redis.counters.take(Self.placeOfMulti, isRejected: false)
+            for place in block.body.places { conversation.redis.counters.take(place, isRejected: false) }
+            conversation.redis.counters.take(Self.placeOfExec, isRejected: false)
+        }
         conversation.reader.skip(bytes: sent.reduce(0) { $0 + $1.size })
-        conversation.session.note(places[last.places.upperBound - 1])
+        conversation.session.note(Self.placeOfExec)
         (conversation.hasRead, conversation.hasSentWork) = (true, true)
         if let since { conversation.timer.didDispatch(Self.exec, since: since) }
         return true
     }
 
-    /// Nil unless a whole transaction of simple commands on keys begins at that offset.
-    private func block(at offset: Int, _ places: inout [Int]) -> Block? {
-        let database: Database = conversation.session.database
-        var (start, size, bodySize, isEnded): (UnsafeRawPointer?, Int, Int, Bool) = (nil, 0, 0, false)
-        var (slot, flags, isOnStrings): (Slot?, CommandView.Flags, Bool) = (nil, .transaction, true)
-        let first: Int = places.count
+    /// Nil unless a whole transaction for one leader begins at that offset.
+    private func block(at offset: Int) -> Block? {
+        var (body, size, isEnded): (ListScan, Int, Bool) = (ListScan(.transaction, of: conversation), 0, false)
         func add(_ arguments: CommandBundle.Arguments, _ resp: UnsafeRawBufferPointer) -> Bool {
-            guard let info = CommandTable.find(arguments[0]), info.accepts(count: arguments.count) else { return false }
-            switch info.kind {
-            case .session(.multi) where size == 0: break
-            case .session(.exec) where bodySize > 0: isEnded = true
-            case .data where size > 0 && info.keepsToItsSlot && !info.mayWait && arguments.count > 1:
-                slot = slot ?? info.evidentSlot(of: arguments, in: database) ?? Slot(key: arguments[1])
-                if info.isWrite { flags.insert(info.addsData ? [.writes, .addsData] : .writes) }
-                (start, bodySize, isOnStrings) = (
-                    start ?? resp.baseAddress, bodySize + resp.count, isOnStrings && info.isOnStrings
-                )
-            default: return false
+            guard let info = CommandTable.find(arguments[0]) else { return false }
+            if info.place == (size == 0 ? Self.placeOfMulti : Self.placeOfExec) {
+                guard arguments.count == 1, conversation.isAllowed(arguments, info) else { return false }
+                isEnded = size > 0
+            } else {
+                guard size > 0, body.add(arguments, resp, info) else { return false }
             }
-            if let rights = conversation.session.rights,
-                rights.denial(of: RESPCommand(count: arguments.count) { arguments[$0] }, at: info.place, in: database) != nil
-            {
-                isEnded = false
-                return false
-            }
-            if places.isEmpty { places.reserveCapacity(2 * Self.commandsMax) }
-            places.append(info.place)
             size += resp.count
-            return !isEnded && places.count - first <= Self.commandsMax + 1 && bodySize <= Self.bytesMax
+            return !isEnded && body.places.count <= Self.commandsMax && body.size <= Self.bytesMax
         }
         while conversation.reader.showWords(behind: offset + size, add) {}
-        guard isEnded, let slot else { return nil }
-        if conversation.session.version == .three { flags.insert(.resp3) }
-        let mayBeUndone: Bool = isOnStrings && database == .zero && flags.contains(.writes)
-        let request: RequestView = RequestView(
-            .command(CommandView(UnsafeRawBufferPointer(start: start, count: bodySize), in: database, flags)), slot: slot,
-            key: UnsafeRawBufferPointer(start: nil, count: 0),
-            consistency: mayBeUndone ? conversation.session.consistency : conversation.levelOfLeader)
-        return Block(request: request, places: first..<places.count, size: size)
+        guard isEnded, body.mayBeBorrowed, let request = body.request else { return nil }
+        if let script = body.scripts.first {
+            conversation.scriptBytesUnderWay += script.text.count
+            guard conversation.scriptBytesUnderWay <= RedisConversation.scriptBytesUnderWayMax else { return nil }
+            if script.mayPublish { conversation.redis.channels.router?.publishesAfterCommits = true }
+        }
+        return Block(body: body, request: request, size: size)
     }
 
     /// - Returns: how many of them were sent.
@@ -124,8 +113,8 @@ struct TransactionReader {
             _ = conversation.clients.submitInPlace(UnsafeBufferPointer(rebasing: requests[..<count]), token: token) {
                 request, reception in
                 let open: Open = Open(
-                    slot: request.slot, commandCount: UInt8(blocks[index].places.count - 2), version: conversation.session.version
-                )
+                    slot: request.slot, commandCount: UInt8(blocks[index].body.places.count),
+                    version: conversation.session.version, runsScript: !blocks[index].body.scripts.isEmpty)
                 if case .answered(let answer) = reception {
                     let replies: Output = replies(to: open, Outcome(answer), servedBy: conversation.clients.node)
                     conversation.answers.appendTaken { $0 += replies }
@@ -154,6 +143,7 @@ struct TransactionReader {
         } else {
             conversation.note(outcome, open.slot)
         }
+        if open.runsScript { conversation.noteScriptReports(in: outcome) }
         var writer: RESPWriter = RESPWriter(open.version, output: open.repliesBeforeExec)
         guard var reply = outcome.procedureReply else {
             let fault: RedisFault = RedisFault(ofTransaction: outcome)
@@ -162,7 +152,7 @@ struct TransactionReader {
             return writer.output
         }
         writer.array(Int(open.commandCount))
-        while let piece = reply.next(publish: { _ in }) { writer.output.append(slice: piece) }
+        while let piece = reply.next(publish: conversation.redis.publishUnheard) { writer.output.append(slice: piece) }
         return writer.output
     }
 
@@ -177,7 +167,7 @@ struct TransactionReader {
             // Counted first, so that the copy holds nothing that the transaction's size leaves out.
             var (count, size): (Int, Int) = (0, 0)
             func add(_ arguments: UnsafeBufferPointer<UnsafeRawBufferPointer>, _ resp: UnsafeRawBufferPointer) -> Bool {
-                guard let info = CommandTable.find(arguments[0]), info.isForSeries, info.accepts(count: arguments.count) else {
+                guard let info = CommandTable.find(arguments[0]), info.isForLists, info.accepts(count: arguments.count) else {
                     return false
                 }
                 infos.initializeElement(at: count, to: Unmanaged.passUnretained(info))
