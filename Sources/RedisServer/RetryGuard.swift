@@ -142,7 +142,7 @@ final class RetryGuard {
     // MARK: Shedding
 
     private func shedOverdueInput() {
-        guard conversation.hasUntakenInput || conversation.nextJob is DeferredCommand, let connection,
+        guard let connection, conversation.untakenBytes > 0 || connection.isPaused || conversation.nextJob is DeferredCommand,
             loop.turnTime >= connection.lastRead + Self.inputAgeMax
         else { return }
         shedRead = connection.lastRead

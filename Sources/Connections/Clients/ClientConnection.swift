@@ -408,7 +408,7 @@ package final class ClientConnection {
     }
 
     private func wait() {
-        if conversation.pendingBytes > Self.readAheadMax, !clients.pauses.drains(self) {
+        if conversation.untakenBytes > Self.readAheadMax, !clients.pauses.drains(self) {
             pause()
         } else {
             phase = .waiting
@@ -430,7 +430,7 @@ package final class ClientConnection {
     package func goOnSoon() { if phase == .serving { phase = .waiting } }
 
     private func boundInput() {
-        if conversation.pendingBytes > Self.readAheadMax { stream.pauseReading() }
+        if conversation.untakenBytes > Self.readAheadMax { stream.pauseReading() }
     }
 
     package func goOn() {

@@ -47,7 +47,7 @@ package protocol RingView: AnyObject {
     var slotsTargeted: Int { get }
     /// The keys of the slots that this node leads.
     var keysLed: KeyCounts { get }
-    /// Calls `read` once those counts include every write that has been answered so far, or with false after 0.2 s.
+    /// Calls `read` once those counts include every write that has been answered so far, or with false once a request would time out.
     func afterCommits(_ read: @escaping (Bool) -> Void)
     /// Slots that changed and have not come to rest since.
     var slotsUnsettled: Int { get }

@@ -31,6 +31,6 @@ extension Coordinator {
         runOwnWrites()
         let complete: (Outcome) -> Void = { [unowned self] in replies.complete(token, with: $0, servedBy: replicator.me.node) }
         guard hasRoom, isolation == nil else { return complete(.refused(.otherSlot)) }
-        bundles.submit(bundle, token: token, .quorum, mayShare: mayShare, onOutcome: complete)
+        bundles.submit(bundle, token: token, .quorum, mayShare: mayShare, mayRunLong: false, onOutcome: complete)
     }
 }

@@ -64,7 +64,9 @@ package final class CrossSlotTransactions: CoordinatorPart {
             return RingFlush(request, scope, at: coordinator).attempt()
         }
         guard let bundle = bundle(of: request) else { return beginFetching(request) }
-        coordinator.bundles.submit(bundle, token: token, consistency, mayShare: request.procedure?.commitsAlone != true) {
+        coordinator.bundles.submit(
+            bundle, token: token, consistency, mayShare: request.procedure?.commitsAlone != true, mayRunLong: true
+        ) {
             [unowned self] outcome in
             if outcome == .refused(.otherSlot) { beginFetching(request) } else { conclude(request, with: outcome) }
         }

@@ -169,16 +169,14 @@ extension RedisNode {
     /// A cluster client's DBSIZE. A write may be answered before this node's table has it.
     func countingOwnKeys() -> any RedisJob {
         let count: (inout RESPWriter) -> Void = { [unowned self] in $0.integer(Int64(clamping: ring?.keysLed.keys ?? 0)) }
-        func attempt(_ conversation: RedisConversation, left: Int) {
+        func wait(_ conversation: RedisConversation) {
             guard let ring = conversation.clients.ring else { return conversation.finish(count) }
-            guard left > 0 else { return conversation.fail(RedisFault(.busy("writes of this node wait for their majority"))) }
             ring.afterCommits { [weak conversation] isComplete in
-                guard let conversation else { return }
-                if isComplete { conversation.finish(count) } else { attempt(conversation, left: left - 1) }
+                guard !isComplete else { return conversation?.finish(count) ?? () }
+                conversation?.fail(RedisFault(.busy("writes of this node wait for their majority")))
             }
         }
-        // Together about as long as a request may take.
-        return ClosureJob({ attempt($0, left: 8) }, inTransaction: count)
+        return ClosureJob(wait, inTransaction: count)
     }
 
     /// Covers the slots that this node leads, so the sum over all nodes counts each key once.

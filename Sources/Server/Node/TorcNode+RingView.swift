@@ -46,12 +46,14 @@ extension TorcNode: RingView {
         _ = now
         guard question.command[0].elementsEqual("info".utf8) else { return ringNode.surveys.askPeers(question, take) }
         // This node's own keys are counted when the answers have come.
-        ringNode.surveys.askPeers(question) { [unowned self] answers in afterCommits { _ in take(answers) } }
+        ringNode.surveys.askPeers(question) { [service = ringNode.service] answers in
+            service.provisional.afterCommits { _ in take(answers) }
+        }
     }
 
     func afterCommits(_ read: @escaping (Bool) -> Void) {
         _ = now
-        ringNode.service.provisional.afterCommits(read)
+        ringNode.service.provisional.afterCommits(within: ringNode.replicator.settings.requestTimeout, read)
     }
 
     func ask(_ operation: Operation, of name: [UInt8], in slot: Slot, _ take: @escaping (Outcome) -> Void) {

@@ -64,7 +64,9 @@ final class ProvisionalResponseTests: XCTestCase {
         let answer = ring.send(ring.commands("set k 1"), to: member)[0]
         ring.nodes.run(until: { answer() != nil && acknowledgement != nil })
         var counts: [UInt64?] = []
-        ring.nodes.turn(leader) { $0.service.provisional.afterCommits { counts.append(ring.replica(at: leader)?.tally.keys) } }
+        ring.nodes.turn(leader) {
+            $0.service.provisional.afterCommits { _ in counts.append(ring.replica(at: leader)?.tally.keys) }
+        }
         XCTAssertEqual(counts, [])
         ring.nodes.turn(leader) { $0.onMessage(acknowledgement ?? .keepAlive, from: member.id) }
         XCTAssertEqual(counts, [1])

@@ -86,6 +86,15 @@ final class LongPartTests: XCTestCase {
         XCTAssertEqual(ring.run("llen \(list); get \(a)", isWrite: false), ":19999 8")
     }
 
+    func test_otherTransactionsOfItsGroup_doNotWaitForIt() {
+        let answers = ring.ring.send(
+            .procedure(ring.transaction("\(edit); incr \(b)")), .procedure(ring.transaction("incr {\(list)}n; incr \(a)")),
+            in: SplitRing.slot(list), to: ring.host)
+        XCTAssertEqual(DatabaseRing.text(of: ring.ring.wait(for: answers[1])), ":1 :8")
+        XCTAssertNil(answers[0]())
+        XCTAssertEqual(DatabaseRing.text(of: ring.ring.wait(for: answers[0])), ":1 :1")
+    }
+
     func test_commandThatOutlastsTheOtherLocks_takesTheGeneralRoute() {
         found { $0.serving.slicePause = .milliseconds(200) }
         XCTAssertEqual(ring.run("\(edit); incr \(a)"), ":1 :8")

@@ -100,6 +100,7 @@ final class PlanCommit {
             }
             indices[replica.shard] = index
             participants[index].part.commands.append(item)
+            participants[index].part.mayRunLong = true
             routes.append(index)
             return true
         }

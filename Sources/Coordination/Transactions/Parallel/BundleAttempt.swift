@@ -45,12 +45,14 @@ final class BundleAttempt {
     }
 
     /// - Parameter isContended: whether a write to several shards waits for its keys before it is prepared. A retry always does.
-    func begin(isContended: Bool, isRetry: Bool, onEnd: @escaping (End) -> Void) {
+    func begin(isContended: Bool, isRetry: Bool, mayRunLong: Bool, onEnd: @escaping (End) -> Void) {
         var parts: [ParallelCommit.Participant] = divide()
         // The general route waits for such a shard without holding any vote.
         guard parts.allSatisfy({ replicator.canVote(replicator.replica($0.anchor)) }) else { return onEnd(.unfit) }
         let ordersEvents: Bool = coordinator.service.keyEvents.notesEvents && parts.count > 1
-        for index in parts.indices where ordersEvents { parts[index].part.returnsEvents = true }
+        for index in parts.indices {
+            (parts[index].part.returnsEvents, parts[index].part.mayRunLong) = (ordersEvents, mayRunLong)
+        }
         let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, consistency, at: coordinator)
         self.commit = commit
         let onCommitted: () -> Void = { [self] in if ordersEvents { publishEvents() } }
@@ -58,7 +60,7 @@ final class BundleAttempt {
             switch end {
             case .done: onEnd(.done(outcomes()))
             case .lost: onEnd(.lost)
-            case .unfit(.refused(.procedureTooSlow)): onEnd(.overran)
+            case .unfit(.refused(.procedureTooSlow)) where mayRunLong: onEnd(.overran)
             case .unfit: onEnd(.unfit)
             case .failed(let outcome), .repeated(let outcome): onEnd(.failed(outcome))
             }

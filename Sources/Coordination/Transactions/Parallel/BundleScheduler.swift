@@ -15,6 +15,7 @@ package final class BundleScheduler: CoordinatorPart {
         let token: UInt64
         let consistency: Consistency
         let mayShare: Bool
+        let mayRunLong: Bool
         let since: Instant
         let onOutcome: (Outcome) -> Void
     }
@@ -73,13 +74,16 @@ package final class BundleScheduler: CoordinatorPart {
 
     /// - Parameters:
     ///   - mayShare: false for a bundle that is likely to need the general route, and would hold the others up.
+    ///   - mayRunLong: false for a pipeline, whose slow command is better off alone.
     ///   - onOutcome: gets `refused(.otherSlot)` if nothing was done because the bundle needs that route.
     func submit(
-        _ bundle: CommandBundle, token: UInt64, _ consistency: Consistency, mayShare: Bool, onOutcome: @escaping (Outcome) -> Void
+        _ bundle: CommandBundle, token: UInt64, _ consistency: Consistency, mayShare: Bool, mayRunLong: Bool,
+        onOutcome: @escaping (Outcome) -> Void
     ) {
         let request: Request = Request(
             bundle: bundle, token: token, consistency: consistency,
-            mayShare: mayShare && consistency != .all && bundle.watches.isEmpty, since: replicator.now, onOutcome: onOutcome)
+            mayShare: mayShare && consistency != .all && bundle.watches.isEmpty, mayRunLong: mayRunLong, since: replicator.now,
+            onOutcome: onOutcome)
         dueAt = replicator.now
         if let shard = onlyShard(of: bundle) { return local[shard, default: []].append(request) }
         if bundle.isWrite { writes.append(request) } else { reads.append(request) }
@@ -202,13 +206,19 @@ package final class BundleScheduler: CoordinatorPart {
             of: transaction.requests.map(\.bundle), as: id, transaction.requests[0].consistency, at: coordinator)
         transaction.attempt = attempt
         transaction.attemptCount += 1
-        attempt.begin(isContended: locksFirst, isRetry: transaction.attemptCount > 1) { [unowned self, unowned transaction] in
+        let mayRunLong: Bool = transaction.requests.count == 1 && transaction.requests[0].mayRunLong
+        attempt.begin(isContended: locksFirst, isRetry: transaction.attemptCount > 1, mayRunLong: mayRunLong) {
+            [unowned self, unowned transaction] in
             onEnd(of: transaction, $0)
         }
     }
 
     private func onEnd(of transaction: Transaction, _ end: BundleAttempt.End) {
-        if case .overran = end { return attempt(transaction, locksFirst: true) }
+        if case .overran = end {
+            // Its own work says nothing about its slots.
+            transaction.isDelayed = true
+            return attempt(transaction, locksFirst: true)
+        }
         let time: Duration = elapsed(transaction.since)
         if case .lost = end, coordinator.crossSlot.mayRetry(afterAttempts: transaction.attemptCount, in: time) {
             contendedUntil = replicator.now + Self.contentionTime

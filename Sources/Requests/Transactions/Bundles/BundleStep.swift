@@ -34,6 +34,8 @@ package enum BundleStep: Equatable, Sendable {
         package var flush: FlushScope?
         /// True if the keyspace events of the commands come back with their replies, for the coordinator to publish.
         package var returnsEvents: Bool = false
+        /// True if a `run` or `read` may go on in slices. No other client's commands then wait for it.
+        package var mayRunLong: Bool = false
 
         package init(of owner: TransactionID, in epoch: Epoch) {
             (self.owner, attempt, self.epoch) = (owner, owner.request, epoch)
@@ -118,6 +120,7 @@ extension BundleStep.Part: WireFormat {
         writer.write(events)
         writer.write(keptAnswer)
         writer.write(returnsEvents)
+        writer.write(mayRunLong)
         writer.write(flush?.rawValue ?? 0)
     }
 
@@ -128,7 +131,7 @@ extension BundleStep.Part: WireFormat {
         holdings = try reader.readArray(elementBytesMin: SlotLock.ID.wireBytes)
         events = try reader.readArray(elementBytesMin: 6)
         keptAnswer = try reader.readBool() ? reader.readBytes(max: Limits.valueBytesMax) : nil
-        returnsEvents = try reader.readBool()
+        (returnsEvents, mayRunLong) = try (reader.readBool(), reader.readBool())
         let scope: UInt8 = try reader.readUInt8()
         flush = FlushScope(rawValue: scope)
         guard scope == 0 || flush != nil else { throw .invalid("scope of a flush") }

@@ -42,7 +42,7 @@ package final class ProvisionalResponder: ReplicatorAccess {
 
     private var queues: [Queue] = []
     private var sent: [Sent] = []
-    private var waitingReads: Deque<(since: Instant, read: (Bool) -> Void)> = Deque()
+    private var waitingReads: [(since: Instant, patience: Duration, read: (Bool) -> Void)] = []
     /// When `remindSlowMembers` has work.
     private(set) var nextReminderAt: Instant?
 
@@ -66,9 +66,9 @@ package final class ProvisionalResponder: ReplicatorAccess {
     }
 
     /// Runs `read` once the tables have every write that has been answered so far. It is for counts that pass no `ReadPath`.
-    /// - Parameter read: gets false if it runs without some of them, because they take too long.
-    package func afterCommits(_ read: @escaping (Bool) -> Void) {
-        if areCommitted(asOf: now) { read(true) } else { waitingReads.append((now, read)) }
+    /// - Parameter read: gets false if it runs without some of them, because they take longer than `patience`.
+    package func afterCommits(within patience: Duration? = nil, _ read: @escaping (Bool) -> Void) {
+        if areCommitted(asOf: now) { read(true) } else { waitingReads.append((now, patience ?? Self.readWaitMax, read)) }
     }
 
     /// Takes over a write that has just been appended, if its response can be provisional.
@@ -106,8 +106,11 @@ package final class ProvisionalResponder: ReplicatorAccess {
     func holdsBack(readFrom since: Instant) -> Bool { !areCommitted(asOf: since) && now.since(since) < Self.readWaitMax }
 
     private func runWaitingReads() {
-        while let first = waitingReads.first, !holdsBack(readFrom: first.since) {
-            waitingReads.popFirst()?.read(areCommitted(asOf: first.since))
+        // A later read needs all the writes that an earlier one needs.
+        var isComplete: Bool = true
+        for item in exchange(&waitingReads, with: []) {
+            isComplete = isComplete && areCommitted(asOf: item.since)
+            if isComplete || now.since(item.since) >= item.patience { item.read(isComplete) } else { waitingReads.append(item) }
         }
     }
 

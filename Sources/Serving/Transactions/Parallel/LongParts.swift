@@ -60,13 +60,14 @@ final class LongParts: ReplicatorAccess {
     func begin(_ part: BundleStep.Part, isShared: Bool, for request: ForwardedRequest, from origin: Origin, _ replica: Replica)
         -> Bool
     {
-        guard runs.count < Self.runningMax, !blockedClients.areAnyPromised, case let gate = Gate(),
-            let runner = runState.runner?.makeRunner(behind: gate)
+        guard part.mayRunLong, runs.count < Self.runningMax, case let gate = Gate(),
+            let runner = runState.runner?.makeRunner(behind: gate), let keys = keys(of: part, runner)
         else { return false }
-        let keys: [RecordKey] = keys(of: part, runner).map { RecordKey(slot: Slot(key: $0), name: $0) }
         var intent: Vote.Intent = Vote.Intent()
         (intent.slots, intent.keys) = (Set(keys.map(\.slot)).sorted(), keys.map { XXH3.hash($0.name) })
-        guard partRunner.areFree(intent.slots, replica) else { return false }
+        guard partRunner.areFree(intent.slots, replica),
+            !blockedClients.areAnyPromised || !intent.slots.contains(where: blockedClients.areAny(in:))
+        else { return false }
         let claim: Claim = Claim(scope: .keys(keys), isWrite: !isShared)
         guard keyLocks.makeWay(for: part.owner, in: intent.slots, against: claim, replica) else {
             runState.noteAwaited(.keys(claim))
@@ -86,13 +87,15 @@ final class LongParts: ReplicatorAccess {
         return true
     }
 
-    private func keys(of part: BundleStep.Part, _ runner: any ProcedureRunner) -> [[UInt8]] {
+    /// Nil if one of the commands declares none.
+    private func keys(of part: BundleStep.Part, _ runner: any ProcedureRunner) -> [RecordKey]? {
         var keys: [[UInt8]] = part.watches.map(\.expectation.key)
-        part.commands.forEach { item in
-            keys += runner.declaredKeys(of: item.command.procedure, in: config.layout).map(\.key)
-            return true
+        let areKnown: Bool = part.commands.forEach { item in
+            let declared: [[UInt8]] = runner.declaredKeys(of: item.command.procedure, in: config.layout).map(\.key)
+            keys += declared
+            return !declared.isEmpty
         }
-        return keys
+        return areKnown ? keys.map { RecordKey(slot: Slot(key: $0), name: $0) } : nil
     }
 
     /// Frees their keys. They are refused at their next step.
