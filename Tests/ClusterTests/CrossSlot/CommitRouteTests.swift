@@ -45,7 +45,7 @@ final class CommitRouteTests: XCTestCase {
     }
 
     private func makeLongList(_ key: String) {
-        ring.run("rpush \(key) " + (0..<20_000).map { "element-of-a-long-list-\($0)" }.joined(separator: " "))
+        ring.fill("rpush \(key) " + (0..<20_000).map { "element-of-a-long-list-\($0)" }.joined(separator: " "))
     }
 
     func test_editOfALongList_besideARenameAcrossShards_runsAtItsLeader() {
@@ -90,9 +90,9 @@ final class CommitRouteTests: XCTestCase {
         let (few, set, sorted) = (apart[0], apart[1], apart[2])
         let members = (0..<40_000).map { "member-of-a-large-set-\($0)" }
         let wanted = stride(from: 0, to: members.count, by: 50).map { members[$0] }
-        ring.run("sadd \(few) none " + wanted.joined(separator: " "))
-        ring.run("sadd \(set) " + members.joined(separator: " "))
-        ring.run("zadd \(sorted) " + members.enumerated().map { "\($0) \($1)" }.joined(separator: " "))
+        ring.fill("sadd \(few) none " + wanted.joined(separator: " "))
+        ring.fill("sadd \(set) " + members.joined(separator: " "))
+        ring.fill("zadd \(sorted) " + members.enumerated().map { "\($0) \($1)" }.joined(separator: " "))
         let cases = [
             ("sintercard 2 \(few) \(set)", ":800"), ("sdiff \(few) \(set)", "*1 none"),
             ("zinterstore \(together[1]) 3 \(few) \(set) \(sorted); zscore \(together[1]) \(wanted[799])", ":800 39952"),

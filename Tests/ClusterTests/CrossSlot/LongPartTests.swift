@@ -24,7 +24,7 @@ final class LongPartTests: XCTestCase {
         }
         let apart = ring.choose(from: Self.keys, areTogether: false)
         (list, a, b) = (apart[0], apart[1], apart[2])
-        ring.run("rpush \(list) " + (0..<20_000).map { "element-of-a-long-list-\($0)" }.joined(separator: " "))
+        ring.fill("rpush \(list) " + (0..<20_000).map { "element-of-a-long-list-\($0)" }.joined(separator: " "))
         ring.run("set \(a) 7")
         for host in ring.ring.nodes.hosts {
             var time: UInt64 = 0

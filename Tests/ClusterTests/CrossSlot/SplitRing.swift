@@ -60,6 +60,14 @@ final class SplitRing {
         return DatabaseRing.text(of: run(transaction(text, isWrite: isWrite), from: first))
     }
 
+    /// Runs a large command at its key's leader. The general route would take a thread, which virtual time does not wait for.
+    func fill(_ text: String) {
+        var procedure = transaction(text)
+        procedure.spansSlots = false
+        XCTAssertNotNil(run(procedure, from: String(text.split(separator: " ", maxSplits: 2)[1]))?.procedureReply)
+        ring.nodes.run(for: .milliseconds(200))
+    }
+
     /// The bytes that `work` and what follows from it send between the nodes.
     func bytes(of work: () -> Void) -> Int {
         let before = sentBytes
