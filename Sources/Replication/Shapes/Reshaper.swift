@@ -32,6 +32,8 @@ package final class Reshaper: OwnedByReplicator {
     /// Forgets the request ids that the shard has inherited, once no client may send them again.
     func step(_ replica: Replica) {
         guard let inherited = replica.inheritedRequests else { return }
+        // A client cannot resend a write from before an upgrade until the nodes are ready, however long their merges take.
+        if replicator.isMigrating { inherited.expiresAt = now + MigrationActivity.allowance + RequestTable.age }
         inherited.expiresAt = inherited.expiresAt ?? now + RequestTable.age
         guard inherited.expiresAt.map({ $0 <= now }) == true else { return watch(replica) }
         replica.inheritedRequests = nil

@@ -1,5 +1,6 @@
 import TorcAdmin
 import TorcBase
+import TorcInterface
 import TorcModel
 import TorcRequests
 import XCTest
@@ -16,8 +17,10 @@ final class MergeAfterUpgradeTests: XCTestCase {
     private var areAllReady: Bool { nodes.hosts.allSatisfy { !$0.isRunning || $0.node?.phase == .ready } }
     private var areMerged: Bool { ring.shardCounts.allSatisfy { $0 < 100 } }
 
-    override func setUpWithError() throws {
-        ring = OldFolders(slots: TestNodes.slots + [RingHistory.slot] + Slot.all.prefix(400))
+    override func setUpWithError() throws { try start(slotCount: 400) }
+
+    private func start(slotCount: Int) throws {
+        ring = OldFolders(slots: TestNodes.slots + [RingHistory.slot] + Slot.all.prefix(slotCount))
         for key in keys { ring.put(key, key, in: Slot(key: key)) }
         try ring.start { ($0.layout, $0.evictAfter) = (.always, .seconds(600)) }
     }
@@ -61,6 +64,24 @@ final class MergeAfterUpgradeTests: XCTestCase {
         guard case .found = host.answers[tokens[0]], case .written = host.answers[tokens[1]] else {
             return XCTFail("\(tokens.map { host.answers[$0] })")
         }
+    }
+
+    func test_requestIDs_ofTheFirstMerge_outlastTheOthers() throws {
+        try start(slotCount: 4_000)
+        let host = nodes.hosts[0]
+        let key = try XCTUnwrap((0...).lazy.map { Array("n\($0)".utf8) }.first { Slot(key: $0).index < 100 })
+        func add(isRetry: Bool) -> Outcome? {
+            let name = RequestName(client: Array("client".utf8), sequence: 1, isRetry: isRetry)
+            let token = nodes.submit(host, .add(5), key, as: ClientRequest(name))
+            nodes.run(until: { host.answers[token] != nil })
+            return host.answers[token]
+        }
+        let first = add(isRetry: false)
+        guard case .written = first else { return XCTFail("\(String(describing: first))") }
+        XCTAssertEqual(host.node?.replicator.replica(Slot(key: key)).slotCount, 1)
+        XCTAssertTrue(nodes.run(until: { self.areAllReady }))
+        nodes.run(for: RequestTable.age)
+        XCTAssertEqual(add(isRetry: true), first)
     }
 
     func test_dbsize_waitsForTheMerges_insteadOfBeingInterruptedByThem() {
