@@ -1,3 +1,4 @@
+import TorcEngine
 import TorcModel
 import XCTest
 
@@ -65,6 +66,16 @@ final class CrossSlotCostTests: XCTestCase {
             XCTAssertLessThanOrEqual(cost.rounds, 16, text)
             XCTAssertLessThan(cost.slots.count, 16, text)
         }
+    }
+
+    func test_lookupsOfOneTransaction_areBounded_andTheOtherMembersAreFoundInPages() {
+        let ring = FetchedRing()
+        let members = (0..<Self.elementCount).map { "member\($0)" }
+        ring.run([["sadd", "large"] + members])
+        for index in 0..<40 { ring.run([["sadd", "small\(index)"] + members[(index * 500)...].prefix(500)]) }
+        let cost = ring.run((0..<40).map { ["sintercard", "2", "small\($0)", "large"] })
+        XCTAssertEqual(cost.reply.components(separatedBy: ":500").count - 1, 40, cost.reply)
+        XCTAssertTrue((1...CrossSlotView.lookupsMax).contains(cost.lookups), "\(cost.lookups) lookups")
     }
 
     func test_everyCommandOnSeveralKeys_isMeasured() {

@@ -10,6 +10,7 @@ final class FetchedRing {
         var reply = ""
         var rounds = 0
         var bytes = 0
+        var lookups = 0
         var slots = Set<Int>()
     }
 
@@ -85,6 +86,7 @@ final class FetchedRing {
             draft.begin(.zero, in: slot, at: now)
             answer.scores = runner.scores(of: members, at: draft.entry(key), in: draft).map(\.bitPattern)
             draft.end()
+            cost.lookups += members.count
             cost.bytes += members.reduce(0) { $0 + $1.count + 8 }
         }
         cost.slots.insert(slot.index)

@@ -106,6 +106,23 @@ final class CommitRouteTests: XCTestCase {
         XCTAssertEqual(ring.run(rescored), ":0 :800 152")
     }
 
+    func test_bundleWithinOneShard_needsNoSecondMessageToItsLeader() throws {
+        let me = ring.host.id
+        let groups = Dictionary(grouping: Self.keys) { ring.replica(of: $0).shard }.sorted { $0.key < $1.key }.map(\.value)
+        let keys = try XCTUnwrap(
+            groups.first {
+                $0.count > 1 && ring.replica(of: $0[0]).configuration?.members.dropFirst().contains { $0.node == me } == true
+            })
+        let replica = ring.replica(of: keys[0])
+        let transaction = ring.transaction("incr \(keys[0]); incr \(keys[1])")
+        let answer = ring.ring.send(.procedure(transaction), in: SplitRing.slot(keys[0]), to: ring.host)[0]
+        XCTAssertTrue(ring.ring.nodes.run(until: { replica.log.pendingCount == 1 }))
+        ring.ring.nodes.isSilenced = { $0.id != replica.primary?.node }
+        ring.ring.nodes.run(for: .milliseconds(200))
+        XCTAssertEqual(DatabaseRing.text(of: answer()), ":1 :1")
+        XCTAssertEqual(replica.log.pendingCount, 1)
+    }
+
     func test_localBundles_ofOneTurn_takeOneEntryInEachShard_andWaitForNoOther() {
         let groups = Dictionary(grouping: Self.keys) { ring.replica(of: $0).shard }.values.filter { $0.count > 1 }
         let positions = groups.map { ring.replica(of: $0[0]).log.position.sequence }
