@@ -1,23 +1,20 @@
 import TorcBase
 import TorcModel
 
-/// Bounds the age of the writes that a leader has answered and not committed, without keeping a time for each.
-///
-/// Invariant: every such write was entered at `since` or later. Under steady load `since` is about two commits old.
-package struct EarlyWindow {
-    private var since: Instant = .zero
-    /// One of those writes, and when it was entered. Once it is committed, so are all earlier ones.
-    private var mark: Version = .zero
-    private var markedAt: Instant = .zero
-    private var latest: Version = .zero
+/// The writes that a leader has answered and not yet committed, which a failover can lose.
+package struct EarlyWindow: ~Copyable {
+    /// One for each request, oldest first.
+    private var requests: Deque<(version: Version, at: Instant, writeCount: Int)> = Deque()
+    package private(set) var writeCount: Int = 0
 
-    /// An upper bound of the age of the oldest.
-    package func age(commit: Version, now: Instant) -> Duration {
-        latest <= commit ? .zero : now.since(mark <= commit ? markedAt : since)
+    package func age(at now: Instant) -> Duration { requests.first.map { now.since($0.at) } ?? .zero }
+
+    package mutating func add(writeCount count: Int, of version: Version, at now: Instant) {
+        requests.append((version, now, count))
+        writeCount += count
     }
 
-    mutating func note(_ version: Version, commit: Version, now: Instant) {
-        if mark <= commit { (since, mark, markedAt) = (latest <= commit ? now : markedAt, version, now) }
-        latest = version
+    package mutating func remove(through commit: Version) {
+        while let first = requests.first, first.version <= commit { writeCount -= requests.popFirst()?.writeCount ?? 0 }
     }
 }

@@ -15,7 +15,6 @@ extension Replicator {
         let previous: Version = replica.log.position
         addToLog(entry, of: replica)
         guard !isDelayed else {
-            leadership.earlyWindow.note(entry.version, commit: replica.log.commit, now: now)
             return unsent.add(bytes: entry.size, of: replica.shard, now: now, delay: settings.asyncDelay)
         }
         awaitDurability(of: replica)

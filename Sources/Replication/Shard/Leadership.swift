@@ -23,7 +23,7 @@ package final class Leadership {
     package var waiting = WaitingWrites()
     /// The last version that every member was known to have durably.
     var stable = Version.zero
-    package internal(set) var earlyWindow: EarlyWindow = EarlyWindow()
+    package var earlyWindow: EarlyWindow = EarlyWindow()
     /// The leader's digest when it opened, before any write of its epoch. Other copies at that position must match it.
     var opened: Vouch?
     /// Whether a surplus copy has differed from this one.

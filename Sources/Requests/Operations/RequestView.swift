@@ -54,6 +54,8 @@ extension RequestView {
 
     package var isCommand: Bool { if case .command = kind { true } else { false } }
 
+    package var isPipeline: Bool { if case .command(let command) = kind { command.isPipeline } else { false } }
+
     package var isSetWithVersion: Bool { if case .set = kind { showsVersion } else { false } }
 
     /// Whether it has a place among the requests of its slot: any copy answers reads at `one`.

@@ -1,3 +1,5 @@
+import TorcModel
+
 /// The one reply to a pipeline: the replies of the commands that have run, then their number in a byte. Only the first can be an error.
 package struct PipelineReply {
     /// A later write finds a pending record by a scan of its log entry, so lists stay short.
@@ -14,4 +16,15 @@ package struct PipelineReply {
         }
         (resp, count) = (bytes.dropLast(), Int(last))
     }
+
+    /// How many commands a pipeline with that answer has run. It is an upper bound if they have published anything.
+    package static func countMax(in answer: BriefAnswer) -> Int {
+        var count: Int = commandsMax
+        _ = answer.withReply { count = Int($0.last ?? 0) }
+        return count
+    }
+}
+
+extension Operation {
+    package var isPipeline: Bool { if case .procedure(let procedure) = self { procedure.manner == .pipeline } else { false } }
 }

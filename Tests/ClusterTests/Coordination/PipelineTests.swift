@@ -10,13 +10,12 @@ import XCTest
 
 /// The commands of a pipeline as one list, borrowed or owned.
 final class PipelineTests: XCTestCase {
-    private let ring = DatabaseRing()
+    private var ring = DatabaseRing()
     private var token: UInt64 = 5_000
 
     /// Sends each pipeline on a connection of its own, all in one turn.
-    /// - Returns: the replies of each, and how many commands they stand for.
-    private func run(_ pipelines: [[String]], isOwned: Bool = false, isWrite: Bool = true) -> [(text: String, count: Int)] {
-        let host = ring.followers[0]
+    /// - Returns: their tokens.
+    private func send(_ pipelines: [[String]], to host: TestHost, isOwned: Bool, isWrite: Bool = true) -> [UInt64] {
         let tokens = pipelines.indices.map { token + UInt64($0) << 48 }
         token += 1
         ring.nodes.turn(host) { node in
@@ -35,7 +34,13 @@ final class PipelineTests: XCTestCase {
                 }
             }
         }
-        return tokens.map { token in
+        return tokens
+    }
+
+    /// - Returns: the replies of each, and how many commands they stand for.
+    private func run(_ pipelines: [[String]], isOwned: Bool = false, isWrite: Bool = true) -> [(text: String, count: Int)] {
+        let host = ring.followers[0]
+        return send(pipelines, to: host, isOwned: isOwned, isWrite: isWrite).map { token in
             guard let reply = ring.wait(for: { host.answers[token] }).flatMap({ PipelineReply($0) { _ in } }) else {
                 return ("no reply", -1)
             }
@@ -47,6 +52,18 @@ final class PipelineTests: XCTestCase {
         let position = try XCTUnwrap(ring.replica(at: ring.leader)).log.position
         XCTAssertEqual(run([["incr n", "get n", "incr n"], ["rpush l a", "incr n"]]).map(\.text), [":1 1 :2", ":1 :3"])
         XCTAssertEqual(ring.replica(at: ring.leader)?.log.position.sequence, position.sequence + 1)
+    }
+
+    func test_asyncDatabase_countsEachCommandAsAWriteThatItCanLose() {
+        for isOwned in [false, true] {
+            ring = DatabaseRing { $0.serving.alwaysAsync = DatabaseRing.one }
+            let host = ring.followers[0]
+            for member in ring.nodes.hosts { member.store.syncTime = { .seconds(1) } }
+            let tokens = send(Array(repeating: Array(repeating: "incr n", count: 20), count: 80), to: host, isOwned: isOwned)
+            ring.nodes.run(for: .milliseconds(100))
+            let answered = 20 * tokens.count { host.answers[$0] != nil }
+            XCTAssertTrue((800...1_024).contains(answered), "\(answered) writes are answered")
+        }
     }
 
     func test_pipeline_endsBeforeACommandThatHasToRunAlone() {

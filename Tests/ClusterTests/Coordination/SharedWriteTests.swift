@@ -160,6 +160,16 @@ final class SharedWriteTests: XCTestCase {
         }
     }
 
+    func test_asyncDatabase_answersNoMoreUncommittedWrites_whenTheyShareEntries() throws {
+        let ring = DatabaseRing { $0.serving.alwaysAsync = DatabaseRing.one }
+        let (leader, earlier) = (ring.leader, ring.leader.answers.count)
+        ring.nodes.isSilenced = { $0 !== leader }
+        for _ in 0..<30 { _ = send(Array(repeating: "incr n", count: 50).joined(separator: ";"), to: leader, in: ring) }
+        ring.nodes.run(for: .milliseconds(20))
+        XCTAssertLessThan(try XCTUnwrap(ring.replica(at: leader)).log.pendingCount, 100)
+        XCTAssertEqual(leader.answers.count - earlier, 1_024)
+    }
+
     func test_read_seesTheWritesBeforeIt_andNoneBehindIt() {
         let ring = DatabaseRing()
         for host in [ring.leader, ring.followers[0]] {

@@ -13,7 +13,7 @@ import TorcWire
 ///
 /// Invariants: a request is answered early only if it touches nothing but keys of async databases, and a majority has confirmed
 /// this leader within the last `asyncLagMax`. A write also requires that every write answered more than `asyncLagMax` ago is
-/// committed.
+/// committed, and that with it at most `pendingWritesMax` answered writes are not. Each command of a pipeline counts as a write.
 package final class EarlyAnswers: ReplicatorAccess {
     package var asyncDatabases: AsyncDatabases = AsyncDatabases()
 
@@ -46,20 +46,22 @@ package final class EarlyAnswers: ReplicatorAccess {
     @inline(never)
     private func isEarly(_ request: RequestView, in replica: Replica) -> Bool {
         (asyncDatabases.cover(request) || isCoveredByMutant(request.slot)) && !clearance.mayMeetLock(in: request.slot, replica)
-            && allows(at: request.consistency, isWrite: request.isWrite, in: replica)
+            && allows(at: request.consistency, isWrite: request.isWrite, isPipeline: request.isPipeline, in: replica)
     }
 
     func allows(_ request: ForwardedRequest, in replica: Replica) -> Bool {
         asyncDatabases.areAny
             && (asyncDatabases.cover(request.operation, key: request.key, in: request.slot) || isCoveredByMutant(request.slot))
-            && allows(at: request.consistency, isWrite: request.operation.isWrite, in: replica)
+            && allows(
+                at: request.consistency, isWrite: request.operation.isWrite, isPipeline: request.operation.isPipeline, in: replica
+            )
     }
 
     private func isCoveredByMutant(_ slot: Slot) -> Bool {
         has(.answerWholeSlotsEarly) && asyncDatabases.mayHaveKeys(in: slot)
     }
 
-    private func allows(at level: Consistency, isWrite: Bool, in replica: Replica) -> Bool {
+    private func allows(at level: Consistency, isWrite: Bool, isPipeline: Bool, in replica: Replica) -> Bool {
         guard level != .all, failure == nil, let leadership = replica.leadership, clearance.isClear(replica, .forWriteInPlace)
         else { return false }
         guard isWrite else {
@@ -71,9 +73,11 @@ package final class EarlyAnswers: ReplicatorAccess {
         else {
             return false
         }
+        leadership.earlyWindow.remove(through: replica.log.commit)
         return has(.writeEarlyWithoutBound)
             || confirmations.isInContact(leadership, of: replica, countsStopping: false)
-                && leadership.earlyWindow.age(commit: replica.log.commit, now: now) < settings.asyncLagMax
+                && leadership.earlyWindow.age(at: now) < settings.asyncLagMax
+                && leadership.earlyWindow.writeCount + (isPipeline ? PipelineReply.commandsMax : 1) <= Self.pendingWritesMax
     }
 
     /// Called every tick, even without requests, so that the first request after an idle period is answered early too.
@@ -88,7 +92,15 @@ package final class EarlyAnswers: ReplicatorAccess {
 
     // MARK: Writes
 
-    /// Appends a write that the caller answers at once.
+    /// Counts a write as soon as it is computed, so that the next one for its log entry finds less room.
+    @inline(__always)
+    func count(_ write: WaitingWrite, if isEarly: Bool = true, isPipeline: Bool, _ leadership: Leadership?) {
+        guard isEarly else { return }
+        leadership?.earlyWindow.add(
+            writeCount: isPipeline ? PipelineReply.countMax(in: write.answer) : 1, of: write.version, at: now)
+    }
+
+    /// Appends an entry whose writes the caller has counted, and answers at once.
     func propose(_ entry: LogEntry, in replica: Replica, _ leadership: Leadership) {
         replicator.propose(entry, in: replica, leadership, isDelayed: true)
         if replicator.reportsChanges { keyEvents.noteEarlyChanges(of: entry, in: replica) }

@@ -90,10 +90,11 @@ package final class SharedWrites: ReplicatorAccess {
         }
         if request.isSetWithVersion { group?.showsVersion = true }
         if request.consistency == .all { group?.isOfPrimary = false }
-        writes.append(
-            WaitingWrite(
-                version: view.draft.version, timestamp: wallTime, answer: answer, number: id.number,
-                consistency: request.consistency, isOfCommandView: request.isCommand, origin: origin, since: now))
+        let write: WaitingWrite = WaitingWrite(
+            version: view.draft.version, timestamp: wallTime, answer: answer, number: id.number,
+            consistency: request.consistency, isOfCommandView: request.isCommand, origin: origin, since: now)
+        earlyAnswers.count(write, if: group?.isEarly == true, isPipeline: request.isPipeline, group?.leadership)
+        writes.append(write)
         return true
     }
 

@@ -33,6 +33,7 @@ extension WritePath {
             version: version, timestamp: wallTime, answer: answer, number: number, consistency: request.consistency,
             isOfCommandView: request.isCommand, origin: origin, since: now)
         if isEarly {
+            earlyAnswers.count(write, isPipeline: request.isPipeline, leadership)
             earlyAnswers.propose(entry, in: replica, leadership)
         } else {
             replicator.propose(entry, in: replica, leadership)

@@ -77,12 +77,13 @@ package final class WritePath: ReplicatorAccess {
         if has(.forgetIdleProcedures), case .procedure = request.operation, entry.change == .nothing {
             return wait(replica.log.position, wallTime, answer, request, from: origin, replica, leadership)
         }
+        let write: WaitingWrite = waitingWrite(version, wallTime, answer, request, from: origin)
         if earlyAnswers.allows(request, in: replica), !writeSets.view.hasEnteredOthers {
+            earlyAnswers.count(write, isPipeline: request.operation.isPipeline, leadership)
             earlyAnswers.propose(entry, in: replica, leadership)
-            return self.responder.answer(waitingWrite(version, wallTime, answer, request, from: origin))
+            return responder.answer(write)
         }
         replicator.propose(entry, in: replica, leadership)
-        let write: WaitingWrite = waitingWrite(version, wallTime, answer, request, from: origin)
         guard !endsRequest(request, write.answer) || !provisional.take(write, replica, leadership) else { return }
         wait(write, replica, leadership)
     }

@@ -126,18 +126,20 @@ final class AsyncTests: XCTestCase {
         XCTAssertEqual(ring.run("get n"), "1")
     }
 
-    func test_window_neverUnderstatesTheAgeOfAnUncommittedWrite() {
-        var (window, random, entered, commit) = (EarlyWindow(), Random(seed: 1), [Instant](), 0)
+    func test_window_hasTheAgeAndNumberOfTheUncommittedWrites() {
+        var (random, entered, commit) = (Random(seed: 1), [(at: Instant, count: Int)](), 0)
+        var window = EarlyWindow()
         var now = Instant(microseconds: 1_000_000)
         func version(_ count: Int) -> Version { Version(epoch: 1, sequence: UInt64(count)) }
         for _ in 0..<5_000 {
             now = now + .milliseconds(Int.random(in: 0...9, using: &random))
             if Int.random(in: 0..<5, using: &random) == 0 { commit = Int.random(in: commit...entered.count, using: &random) }
-            let age = window.age(commit: version(commit), now: now)
-            XCTAssertGreaterThanOrEqual(age, commit < entered.count ? now.since(entered[commit]) : .zero)
-            if commit == entered.count { XCTAssertEqual(age, .zero) }
-            entered.append(now)
-            window.note(version(entered.count), commit: version(commit), now: now)
+            window.remove(through: version(commit))
+            let (age, count) = (window.age(at: now), window.writeCount)
+            XCTAssertEqual(age, commit < entered.count ? now.since(entered[commit].at) : .zero)
+            XCTAssertEqual(count, entered[commit...].reduce(0) { $0 + $1.count })
+            entered.append((now, Int.random(in: 1...3, using: &random)))
+            window.add(writeCount: entered[entered.count - 1].count, of: version(entered.count), at: now)
         }
     }
 }
