@@ -29,7 +29,7 @@ from followers import (
     servers,
     torc,
 )
-from processes import HOST, Redis, Ring, Server, folder, run, until
+from processes import HOST, Redis, Ring, Server, folder, run, stopped, until
 
 
 @unittest.skipUnless(settings.target == "torc", "redis-server has replicas instead")
@@ -218,7 +218,7 @@ class Readers(Base):
                 bank.await_transfers(60)
         return number
 
-    def await_number(self, standby, number):
+    def await_number(self, standby, follower, number):
         def has_arrived():
             try:
                 return client.get("a") == b"%d" % number
@@ -226,7 +226,7 @@ class Readers(Base):
                 return False
 
         with connect(standby.nodes[0], db=1) as client:
-            until(has_arrived, 60, "the standby has the last transaction")
+            until(has_arrived, 60, lambda: f"the standby has the last transaction; the follower says {follower.text!r}")
 
     def leave_batch_unfinished(self, node):
         """Does what a follower does that dies within a change that is too large to be stored. Its request flushes the empty database 9."""
@@ -253,11 +253,11 @@ class Readers(Base):
         follower = self.start(standby, "standby", servers(source))
         for is_one_shard in True, False:
             auditors = self.audit(standby, reads_copies=is_one_shard)
-            self.await_number(standby, self.write_much(source, bank, 5))
+            self.await_number(standby, follower, self.write_much(source, bank, 5))
             follower.stop()
             number = self.write_much(source, bank, 5)
             follower.start()
-            self.await_number(standby, number)
+            self.await_number(standby, follower, number)
             for auditor in auditors:
                 auditor.stop()
             print(f"states seen: {[len(auditor.seen) for auditor in auditors]}; refusals: {[auditor.refusals for auditor in auditors]}")
@@ -277,7 +277,7 @@ class Readers(Base):
             for key in self.ACCOUNTS[:4]:
                 self.assertRaisesRegex(redis.ResponseError, "only a part", client.get, key)
             follower.start()
-            self.await_number(standby, self.write_much(source, bank, 1))
+            self.await_number(standby, follower, self.write_much(source, bank, 1))
 
 
 class Choke:
@@ -335,6 +335,29 @@ class Loss(Base):
         until(lambda: standby.nodes[0].status()["ring"]["standby_lag_ms"] > 3_000, 30, "the lag shows the loss")
         self.assertTrue(sent < seconds_of(json.loads(torc(standby, "-json", "promote"))["time"]) < lost)
         self.assertTrue(set(reader.mget(keys)) == {b"b" * 60_000})
+
+    def test_a_follower_that_stalls_while_it_takes_over_a_batch_goes_on_once_the_standby_has_finished_that(self):
+        source, standby = self.make_ring(1), self.make_ring(3)
+        choke = Choke(standby.nodes[0])
+        self.addCleanup(choke.listener.close)
+        client = self.enterContext(connect(source.nodes[0]))
+        follower = self.start(choke, "standby", servers(source))
+        choke.budget = 1 << 20
+        client.mset({f"padding:{index}": b"a" * 60_000 for index in range(50)})
+        until(lambda: choke.budget <= 0, 60, "the follower has stored the batch")
+        follower.end()
+        second = Choke(standby.nodes[0])
+        self.addCleanup(second.listener.close)
+        second.budget = 1 << 20
+        follower = Follower(second, "standby", servers(source))
+        self.addCleanup(follower.end)
+        until(lambda: second.budget <= 0, 60, "the next follower has taken the batch over")
+        with stopped(follower):
+            until(lambda: standby.nodes[1].ask("EXISTS", "padding:0") == (":", b"1"), 60, "the standby finishes the batch")
+            second.budget = math.inf
+        client.set("later", 1)
+        follower.await_text("caught up")
+        self.await_equal(source.nodes[0], standby.nodes[1])
 
 
 class Garbage(Base):

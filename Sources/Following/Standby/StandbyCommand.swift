@@ -36,9 +36,8 @@ package final class StandbyCommand {
     package func run() throws(CLIError) -> ExitCode {
         try Interruption.watch { () throws(CLIError) in
             while true {
-                let progress: FeedProgress? = try prepare()
                 do throws(CLIError) {
-                    try follow(from: progress)
+                    try follow(from: prepare())
                     return .ok
                 } catch {
                     guard let state = overtakingState() else { throw error }
