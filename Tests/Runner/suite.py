@@ -103,7 +103,8 @@ def script_jobs(folder: str) -> list[Job]:
         script('torture, fresh seed', Tier.ALL, Lane.BUSY, 'env', f'TORC_BIN={folder}', 'scripts/torture', '30s', setup=('torture',)),
         script('containers', Tier.ALL, Lane.BUSY, 'scripts/test-containers', folder, setup=('containers',), seconds_max=1800)]
     if os.path.isdir(RELEASED):
-        jobs += [script('released data', Tier.GATE, Lane.BUSY, f'{RELEASED}/check', folder),
+        releases = sorted(os.path.basename(os.path.dirname(path)) for path in glob.glob(f'{RELEASED}/*/expected.json'))
+        jobs += [*(script(f'released data, {name}', Tier.GATE, Lane.BUSY, f'{RELEASED}/check', folder, name) for name in releases),
                  script('released client programs', Tier.GATE, Lane.BUSY, f'{RELEASED}/check-client', os.getcwd(), folder)]
     return jobs
 
