@@ -285,7 +285,7 @@ class Choke:
 
     def __init__(self, node):
         self.node, self.budget, self.listener = node, math.inf, socket.create_server((HOST, 0))
-        self.nodes = [Server(self.listener.getsockname()[1])]
+        self.nodes, self.change_requests = [Server(self.listener.getsockname()[1])], 0
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self):
@@ -299,6 +299,7 @@ class Choke:
         with origin, contextlib.suppress(OSError):
             while data := origin.recv(1 << 16):
                 self.budget -= len(data) if counts else 0
+                self.change_requests += data.count(b"POST /cluster/standby/changes ")
                 if self.budget > 0:
                     target.sendall(data)
             target.shutdown(socket.SHUT_RDWR)
@@ -335,6 +336,21 @@ class Loss(Base):
         until(lambda: standby.nodes[0].status()["ring"]["standby_lag_ms"] > 3_000, 30, "the lag shows the loss")
         self.assertTrue(sent < seconds_of(json.loads(torc(standby, "-json", "promote"))["time"]) < lost)
         self.assertTrue(set(reader.mget(keys)) == {b"b" * 60_000})
+
+    def test_a_follower_that_was_away_catches_up_in_few_batches(self):
+        source, standby = self.make_ring(1), self.make_ring(1)
+        choke = Choke(standby.nodes[0])
+        self.addCleanup(choke.listener.close)
+        follower = self.start(choke, "standby", servers(source))
+        follower.stop()
+        with connect(source.nodes[0]) as client:
+            for _ in range(24):
+                client.incr("count")
+                time.sleep(0.3)  # the pace of the load: each write has its own point
+        choke.change_requests = 0
+        follower.start()
+        self.await_equal(source.nodes[0], standby.nodes[0])
+        self.assertIn(choke.change_requests, range(1, 12))
 
     def test_a_follower_that_stalls_while_it_takes_over_a_batch_goes_on_once_the_standby_has_finished_that(self):
         source, standby = self.make_ring(1), self.make_ring(3)

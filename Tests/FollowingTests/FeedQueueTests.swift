@@ -36,6 +36,17 @@ final class FeedQueueTests: XCTestCase {
         }
     }
 
+    func test_queue_continuesWithoutGap_onlyIfAPointIsReadyAndNoStartWaits() throws {
+        let queue = try FeedQueue(awaitsPoints: true)
+        var answers: [Bool] = []
+        for next in [chunk("a"), chunk("b", isConsistent: true), chunk("c", isStart: true), chunk("d", isConsistent: true)] {
+            try queue.add(next)
+            answers.append(queue.continuesWithoutGap)
+        }
+        while try queue.take() != nil { answers.append(queue.continuesWithoutGap) }
+        XCTAssertEqual(answers, [false, true, false, false, false, false, true, false])
+    }
+
     func test_chunksOfAStandby_waitForAConsistentPoint_andAreDroppedAtAGap() throws {
         let queue = try FeedQueue(awaitsPoints: true)
         XCTAssertEqual(try add(chunk("a", isConsistent: true), chunk("b"), chunk("c", isConsistent: false), to: queue), "a")

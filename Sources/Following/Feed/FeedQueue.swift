@@ -13,6 +13,8 @@ package final class FeedQueue {
     private let awaitsPoints: Bool
     /// The size of the latest chunks, which may not be taken yet.
     private var withheldBytes: Int = 0
+    /// The size of the chunks after the latest one that `isStart`.
+    private var bytesAfterStart: Int = 0
 
     /// - Parameter awaitsPoints: true gives out a chunk only once the next consistent point is queued too, and never if a gap comes first.
     package init(encrypts: Bool = false, awaitsPoints: Bool = false, fileBytes: Int = 64 << 20) throws(CLIError) {
@@ -25,6 +27,9 @@ package final class FeedQueue {
 
     var waitingBytes: Int { spool.count + (earlier?.count ?? 0) }
 
+    /// True if chunks are ready, and all of them continue the one that was taken last.
+    var continuesWithoutGap: Bool { waitingBytes > withheldBytes && waitingBytes <= bytesAfterStart }
+
     package func add(_ chunk: FeedChunk) throws(CLIError) {
         var (body, length): (ByteWriter, ByteWriter) = (ByteWriter(reserving: chunk.records.count + 1_024), ByteWriter())
         body.write(chunk)
@@ -34,6 +39,7 @@ package final class FeedQueue {
         for bytes in [length.bytes, stored] { bytes.withUnsafeBytes(spool.append) }
         let isWithheld: Bool = awaitsPoints && !chunk.isStart && chunk.point?.isConsistent != true
         withheldBytes = isWithheld ? withheldBytes + length.count + stored.count : 0
+        bytesAfterStart = chunk.isStart ? 0 : bytesAfterStart + length.count + stored.count
         try spool.check()
         if !isWithheld, earlier == nil, spool.end >= fileBytes { earlier = exchange(&spool, with: try Spool()) }
     }

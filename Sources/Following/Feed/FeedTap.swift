@@ -51,6 +51,8 @@ package final class FeedTap {
     /// True if more waits in the queue than the ring sends at a time.
     package var isBehind: Bool { queue.withLock { $0.chunks.waitingBytes > 4 << 20 } }
 
+    var continuesWithoutGap: Bool { queue.withLock { $0.chunks.continuesWithoutGap } }
+
     /// - Returns: nil if none has come in that time.
     package func next(within span: Duration) throws(CLIError) -> FeedChunk? {
         let deadline: timespec = timespec.now.adding(span)

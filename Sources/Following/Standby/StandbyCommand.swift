@@ -13,6 +13,9 @@ import TorcRingAccess
 package final class StandbyCommand {
     /// A run of changes without a consistent point is applied in parts of this size.
     private static let batchBytesMax: Int = 64 << 20
+    /// A follower that is behind passes points, up to this many bytes and this much of the source's time. Readers wait for each batch.
+    private static let catchUpBytesMax: Int = 4 << 20
+    private static let catchUpMillisecondsMax: UInt64 = 10_000
     private static let copyBytes: Int = 4 << 20
 
     private let options: StandbyOptions
@@ -35,18 +38,18 @@ package final class StandbyCommand {
 
     package func run() throws(CLIError) -> ExitCode {
         try Interruption.watch { () throws(CLIError) in
-            while true {
+            while !Interruption.isRequested {
                 do throws(CLIError) {
                     try follow(from: prepare())
-                    return .ok
                 } catch {
                     guard let state = overtakingState() else { throw error }
                     // Otherwise the ring has finished a batch by itself, while this process stood still.
                     guard state.phase == .promoted else { continue }
                     printer.line("the standby has been promoted")
-                    return .ok
+                    break
                 }
             }
+            return .ok
         }
     }
 
@@ -94,11 +97,15 @@ package final class StandbyCommand {
     private static var newMask: PageMask { PageMask(high: .random(in: 0...UInt64.max), low: .random(in: 0...UInt32.max)) }
 
     /// The state of whoever has shut this process out, if anybody has. A promotion does that a moment before it ends.
+    /// If it was the ring, this waits until that has finished the batch. Otherwise the two could keep shutting each other out.
     private func overtakingState() -> StandbyState? {
         let serial: UInt64? = ring.state?.serial
-        for _ in 0..<25 {
+        var looksLeft: Int = 25
+        while looksLeft > 0 {
             guard (try? ring.reload()) != nil, let state = ring.state, state.serial != serial else { return nil }
-            if state.phase == .promoted || state.writer == StandbyState.ringWriter { return state }
+            let isOfRing: Bool = state.writer == StandbyState.ringWriter
+            if state.phase == .promoted || isOfRing && (!state.hasStepsLeft || Interruption.isRequested) { return state }
+            if !isOfRing { looksLeft -= 1 }
             usleep(200_000)
         }
         return nil
@@ -124,6 +131,7 @@ package final class StandbyCommand {
             guard chunk.point?.isConsistent == true || batch.bytes >= Self.batchBytesMax, let next = state(after: chunk) else {
                 continue
             }
+            if tap.continuesWithoutGap, mayGrow(batch, beyond: next) { continue }
             guard try ring.apply(batch.takeSteps(), reaching: next) else { return }
             tap.noteStored(chunk.progress)
             // The batch has shown that the source is still the same ring, and that nobody has taken over. PROMOTE makes the last copy.
@@ -131,6 +139,13 @@ package final class StandbyCommand {
             guard next.phase != .partial, BackupCommand.now.milliseconds.less(next.time.milliseconds) < 2_000 else { continue }
             if !exchange(&isFollowing, with: true) { printer.line("the standby has caught up, and follows ring \(source.id)") }
         }
+    }
+
+    /// A batch takes several round trips however small it is, so with one for each point a slow standby would never catch up.
+    private func mayGrow(_ batch: MirrorBatch, beyond next: StandbyState) -> Bool {
+        guard let stored = ring.state, stored.phase == .consistent else { return false }
+        return batch.bytes < Self.catchUpBytesMax
+            && next.time.milliseconds.less(stored.time.milliseconds) < Self.catchUpMillisecondsMax
     }
 
     private func adopt(_ latest: FollowedConfiguration) throws(CLIError) {

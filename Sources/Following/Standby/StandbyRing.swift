@@ -57,6 +57,7 @@ final class StandbyRing {
 
     /// Shuts out the process that has written so far, and finishes its batch. If the data does not fit that, the phase becomes `copying`.
     func takeOver() throws(CLIError) {
+        mayHoldReaders = true
         while let known = state {
             do throws(CLIError) {
                 try store(known)
@@ -66,7 +67,7 @@ final class StandbyRing {
                 guard state?.serial != known.serial else { throw error }
             }
         }
-        guard let state, state.stepsDone < state.stepCount, state.phase != .copying else { return }
+        guard let state, state.hasStepsLeft else { return }
         let batch: [UInt8] = BackupBlock(try request("GET", HTTPStandbyRequest.batchPath))?.plain ?? []
         guard let steps = state.remainingSteps(in: batch) else { return try update { $0.phase = .copying } }
         if try finish(steps, releasing: state.phase != .partial) { try update { ($0.stepCount, $0.stepsDone) = (0, 0) } }
@@ -153,4 +154,8 @@ final class StandbyRing {
             return try server.readAnswer() ?? []
         }
     }
+}
+
+extension StandbyState {
+    var hasStepsLeft: Bool { stepsDone < stepCount && phase != .copying }
 }
