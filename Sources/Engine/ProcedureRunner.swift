@@ -33,11 +33,12 @@ package protocol ProcedureRunner: AnyObject {
     func side(poppedBy procedure: Procedure) -> Side?
 
     /// The procedure's commands as a bundle; nil if one of them needs keys of several shards together.
-    /// - Parameter shards: says which shard has a slot. Without it, each command has to keep to a single slot.
-    func bundle(of procedure: Procedure, shards: ((Slot) -> ShardID)?) -> CommandBundle?
+    /// - Parameter shards: says which shard has a slot.
+    func bundle(of procedure: Procedure, shards: @escaping (Slot) -> ShardID) -> CommandBundle?
 
-    /// Nil unless some of the transaction's commands can run at their leaders.
-    func divide(_ procedure: Procedure) -> DividedTransaction?
+    /// The ways to run some of the transaction's commands at their leaders, best first.
+    func divisions(of procedure: Procedure, in layout: DatabaseLayout, shards: @escaping (Slot) -> ShardID)
+        -> [DividedTransaction]
 
     /// Nil unless the procedure is a lone FLUSHALL, or FLUSHDB of the sharded database 0.
     func flushScope(of procedure: Procedure) -> FlushScope?

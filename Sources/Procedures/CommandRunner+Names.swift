@@ -14,10 +14,8 @@ extension CommandRunner {
             }
             if case .session(.select) = info.kind {
                 database = (try? layout.resolve(command.database(1))) ?? database
-            } else if let relocation = info.relocation(of: command, in: database) {
-                keys += relocation.resolved(in: layout).places.map { ($0.key, $0.database) }
             } else {
-                keys += info.keys(of: command).map { ($0, database) }
+                keys += info.declaredKeys(of: command, in: database, layout)
             }
         }
         return keys
@@ -25,9 +23,13 @@ extension CommandRunner {
 
     package func side(poppedBy procedure: Procedure) -> Side? { procedure.commands.first.flatMap(Side.init(poppedBy:)) }
 
-    package func bundle(of procedure: Procedure, shards: ((Slot) -> ShardID)?) -> CommandBundle? {
+    package func bundle(of procedure: Procedure, shards: @escaping (Slot) -> ShardID) -> CommandBundle? {
         CommandBundle(procedure, shards: shards)
     }
 
-    package func divide(_ procedure: Procedure) -> DividedTransaction? { DividedTransaction(procedure) }
+    package func divisions(of procedure: Procedure, in layout: DatabaseLayout, shards: @escaping (Slot) -> ShardID)
+        -> [DividedTransaction]
+    {
+        DividedTransaction.all(of: procedure, in: layout, shards: shards)
+    }
 }

@@ -72,6 +72,11 @@ extension ProcedureRun {
 
     @inline(__always)
     private func run(_ arguments: Words, of command: CommandView, from start: Draft.Mark) -> End {
-        run(arguments, command.version, script: { command.script?.takeUnretainedValue() }, from: start)
+        run(arguments, command.version, script: { beginScript(of: command) }, from: start)
+    }
+
+    private func beginScript(of command: CommandView) -> Script? {
+        reportedKeys = command.flags.contains(.reportsReads) ? [] : nil
+        return command.script?.takeUnretainedValue()
     }
 }

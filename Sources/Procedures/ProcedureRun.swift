@@ -100,7 +100,7 @@ final class ProcedureRun {
     func run(_ procedure: Procedure, seed: UInt64) throws(OperationFault) -> [UInt8] {
         begin(in: procedure.database, seed: seed, hasRoom: procedure.need == .nothing || view?.hasRoom != false)
         reply = ProcedureReply(capacity: 32 * procedure.commands.count + (procedure.isWrite ? 0 : 128))
-        if procedure.reportsReads { reportedKeys = [] }
+        reportedKeys = procedure.reportsReads ? [] : nil
         if let bytes = procedure.rights { rights = knownRights.rights(of: bytes) }
         defer {
             (reply, reportedKeys) = (ProcedureReply(), nil)
@@ -177,6 +177,7 @@ final class ProcedureRun {
             // Redis would have done it, and what follows may count on that.
             if let limit = end.fault?.limit { throw limit }
             appendReply()
+            if draft.events != nil { (view as? CrossSlotView)?.noteEndOfCommand() }
         }
     }
 

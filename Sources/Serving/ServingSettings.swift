@@ -4,6 +4,9 @@ import TorcModel
 
 /// The limits of serving. The defaults are those of `torc-node`; the simulator shrinks them.
 package struct ServingSettings: Sendable {
+    /// SCRIPT KILL spares scripts that have only just begun.
+    package static let killableAfter: Duration = .milliseconds(100)
+
     /// For simulated rings: the one async database.
     package var alwaysAsync: Database?
     /// A shorter value is logged whole.

@@ -66,7 +66,7 @@ package final class ShardService {
     let mirror: Mirror
     package let storedCommits: StoredCommits
     let partRunner: PartRunner
-    let longParts: LongParts
+    package let longParts: LongParts
     let voter: Voter
     let surveyor: Surveyor
     let participant: Participant
@@ -142,8 +142,10 @@ package final class ShardService {
         mirror = Mirror(replicator, config, cold, keyspace, mirrorHold, waitingRequests, slotLocks, reservations, writeSets)
         storedCommits = StoredCommits(replicator, config, responder, keyspace, clearance, slotLocks, reservations, writeSets)
         partRunner = PartRunner(
-            replicator, lockTable, runState, cold, clearance, evictor, memory, reservations, keyLocks, writeSets, executor)
-        longParts = LongParts(replicator, config, runState, blockedClients, reservations, keyLocks, writeSets, partRunner)
+            replicator, config, lockTable, keyspace, runState, cold, clearance, evictor, memory, reservations, keyLocks,
+            writeSets, executor)
+        longParts = LongParts(
+            replicator, config, lockTable, runState, blockedClients, reservations, keyLocks, writeSets, partRunner)
         voter = Voter(
             replicator, runState, responder, lockDrain, cold, clearance, heldReads, reservations, votes, keyLocks, writeSets,
             executor, backupCuts, partRunner, longParts)
@@ -172,7 +174,7 @@ package final class ShardService {
         parking = Parking(replicator, config, queue, runState, responder, cold, clearance, waitingRequests, admission)
         busyNotices = BusyNotices(
             replicator, config, lockTable, queue, runState, snapshots, responder, mirrorHold, clearance, waitingRequests,
-            slotLocks, reservations, keyLocks)
+            slotLocks, reservations, keyLocks, longParts)
         relocations = StoredRelocations(replicator, lockTable, keyspace, writeSets)
         lockResolver = LockResolver(
             replicator, config, lockTable, clearance, slotLocks, storedCommits, votes, longCommands, admission,

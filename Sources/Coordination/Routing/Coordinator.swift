@@ -324,7 +324,9 @@ package final class Coordinator: LocalCoordinator, RequestTaker {
             guard request.target == node else { return }
             request.deadline = max(request.deadline, nextDeadline)
             if let fetch = request.operation.fetch { crossSlot.onToldToWait(fetch.owner) }
-            if case .crossSlot(.bundle(.run(let part, _))) = request.operation { crossSlot.onToldToWait(part.owner) }
+            if case .crossSlot(.bundle(let step)) = request.operation, let part = step.runningPart {
+                crossSlot.onToldToWait(part.owner)
+            }
             if request.onEnd == nil { onToldToWait(request.token) }
             inFlight.setAside(number)
         }

@@ -74,11 +74,8 @@ package final class CrossSlotTransactions: CoordinatorPart {
 
     /// Nil unless the request's commands can run at their leaders. A `KeptAnswer` has to be known before the last vote is sent.
     private func bundle(of request: CrossSlotRequest) -> CommandBundle? {
-        guard let procedure = request.procedure, service.layout.maySplit, request.name == nil, !procedure.reportsReads,
-            // A client that skips its own invalidations has to learn every slot that it has changed.
-            !procedure.commitsAlone || procedure.scripts.isEmpty,
-            let bundle = service.runState.runner?.bundle(
-                of: procedure, shards: procedure.commitsAlone ? nil : replicator.shard(of:))
+        guard let procedure = request.procedure, service.layout.maySplit, request.name == nil,
+            let bundle = service.runState.runner?.bundle(of: procedure, shards: replicator.shard(of:))
         else { return nil }
         // Only the general route groups transactions with WATCH, and those that hold locks need that.
         if !bundle.watches.isEmpty,
@@ -172,18 +169,18 @@ package final class CrossSlotTransactions: CoordinatorPart {
         cuts.removeAll(where: \.isOver)
         for cut in cuts { cut.onTick() }
         coordinator.storedCommits.onTick()
-        coordinator.bundles.onTick()
+        let told: Set<RequestID> = exchange(&behindLongWork, with: [])
+        coordinator.bundles.onTick(behindLongWork: told)
         coordinator.voteRecovery.onTick()
         drivers.removeAll(where: \.isOver)
         // An idle node ticks seldom, and no driver has run meanwhile.
         let interval: Duration = min(replicator.now.since(exchange(&tickedAt, with: replicator.now)), Self.tickIntervalMax)
-        let told: Set<RequestID> = exchange(&behindLongWork, with: [])
         for driver in drivers { driver.onTick(after: interval, behindLongWork: told) }
         hotSlots.onTick()
         beginHotGroup()
     }
 
-    /// A leader holds one of the transaction's fetches behind long work.
+    /// A leader holds one of the transaction's steps behind long work, or runs one of its parts in slices.
     func onToldToWait(_ id: TransactionID) { behindLongWork.insert(id.request) }
 
     // MARK: For the drivers

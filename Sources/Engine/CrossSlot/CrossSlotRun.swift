@@ -15,6 +15,8 @@ package final class CrossSlotRun {
         package var effects: [Slot: [SlotEffects]] = [:]
         /// The keyspace events of all slots, in their order.
         package var events: [NameEvent] = []
+        /// For each command of a transaction, how many of `events` there were at its end.
+        package var eventEnds: [Int] = []
         /// The transaction comes after every `Cut` up to this number.
         package var cut: UInt64 = 0
         /// The answers and the effects hold only if these slots, and all that were surveyed, have stayed reserved.
@@ -148,7 +150,8 @@ package final class CrossSlotRun {
         let effects: [Slot: [SlotEffects]] = splitter.split()
         return .ready(
             Plan(
-                answers: answers, effects: effects, events: view.draft.events ?? [], cut: fetched.cut, readSlots: view.readSlots,
+                answers: answers, effects: effects, events: view.draft.events ?? [], eventEnds: view.eventEnds, cut: fetched.cut,
+                readSlots: view.readSlots,
                 hotPages: splitter.hotPages))
     }
 

@@ -43,6 +43,8 @@ package final class CrossSlotView: SlotView {
     private(set) var hasOverrun: Bool = false
     /// True if a command that adds data has been let through.
     private(set) var needsRoom: Bool = false
+    /// For each command of a transaction, how many keyspace events the draft had at its end.
+    private(set) var eventEnds: [Int] = []
 
     init(of fetched: FetchedSlots, for owner: TransactionID, seed: UInt64, _ settings: CrossSlotRun.Settings) {
         (self.fetched, self.owner, self.seed, self.settings) = (fetched, owner, seed, settings)
@@ -60,8 +62,10 @@ package final class CrossSlotView: SlotView {
         draft.setSlots(.all, spansRing: true)
         (draft.scope, draft.changedBytesMax, draws) = (.allSlots, Limits.effectBytesMax, 0)
         (misses, readSlots, usedPages, readAhead, accessed) = (Misses(), [], [:], [], [])
-        (hasOverrun, needsRoom) = (false, false)
+        (hasOverrun, needsRoom, eventEnds) = (false, false, [])
     }
+
+    package func noteEndOfCommand() { if let count = draft.events?.count { eventEnds.append(count) } }
 
     // MARK: Missing
 
@@ -76,6 +80,7 @@ package final class CrossSlotView: SlotView {
     }
 
     func miss(key: [UInt8], in slot: Slot, withValue: Bool) {
+        misses.note(key: key)
         miss(in: slot) {
             $0.isInspection = isInspecting && ($0.isInspection || $0.names.isEmpty)
             $0.names.append(key)
@@ -94,6 +99,7 @@ package final class CrossSlotView: SlotView {
     }
 
     private func missAllPages(of collection: Draft.PageOwner) {
+        misses.note(key: fetched.collections[collection]?.key ?? [])
         let bytes: Int = Int(clamping: fetched.collections[collection]?.pageBytes ?? 0)
         miss(Misses.Survey(walk: .pages(of: collection.id), indices: collection.slot.indices, bytes: bytes))
     }
@@ -143,6 +149,7 @@ package final class CrossSlotView: SlotView {
     }
 
     private func miss(page name: [UInt8], of collection: Draft.PageOwner) {
+        misses.note(key: fetched.collections[collection]?.key ?? [])
         miss(in: collection.slot) { $0.names.append(name) }
         guard awaitFetch != nil, let used = usedPages[collection]?.count, used >= Self.scanPagesMin,
             UInt64(used) * Self.bytesPerUsedPage >= fetched.collections[collection]?.pageBytes ?? 0
@@ -176,10 +183,11 @@ package final class CrossSlotView: SlotView {
         guard missing.isEmpty || lookupCount + members.count <= Self.lookupsMax else { return nil }
         if !missing.isEmpty { lookupCount += members.count }
         let bytes: Int = members.reduce(0) { $0 + $1.count } / max(walks.count, 1)
-        guard
-            missing.isEmpty
-                || fetch({ for walk in missing { miss(Misses.Survey(walk: walk, indices: key.slot.indices, bytes: bytes)) } })
-        else { return members.map { _ in .nan } }
+        func missLookups() {
+            misses.note(key: Array(key.name))
+            for walk in missing { miss(Misses.Survey(walk: walk, indices: key.slot.indices, bytes: bytes)) }
+        }
+        guard missing.isEmpty || fetch(missLookups) else { return members.map { _ in .nan } }
         let scores: [Double] = walks.flatMap { fetched.scores[$0] ?? [] }
         return scores.count == members.count ? scores : nil
     }

@@ -9,6 +9,8 @@ final class FetchedSlots {
         var pageNames: [[UInt8]] = []
         var hasAllPages: Bool = false
         var head: Content?
+        /// The name of the key that has the head.
+        var key: [UInt8] = []
 
         var pageBytes: UInt64 { head?.head?.pageBytes ?? 0 }
     }
@@ -86,7 +88,9 @@ final class FetchedSlots {
             item.entry = Entry(entry.content, version: entry.version, timestamp: entry.timestamp, expiry: Self.longAgo)
         }
         if let head = item.entry?.content, let id = head.head?.id {
-            collections[Draft.PageOwner(id: id, slot: slot), default: Collection()].head = head
+            let owner: Draft.PageOwner = Draft.PageOwner(id: id, slot: slot)
+            collections[owner, default: Collection()].head = head
+            collections[owner]?.key = item.name
         }
         // A second fetch sees the first one as a use.
         item.use = self[item.name, in: slot]?.use ?? item.use

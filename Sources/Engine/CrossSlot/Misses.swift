@@ -15,6 +15,8 @@ package struct Misses {
     package internal(set) var slots: [Slot: SlotFetch] = [:]
     /// In the order in which the run needed them.
     package private(set) var surveys: [Survey] = []
+    /// The keys whose records, values or pages it lacks. They may repeat.
+    private var keys: [[UInt8]] = []
     private var known: Set<Survey> = []
 
     var isEmpty: Bool { slots.isEmpty && surveys.isEmpty }
@@ -22,10 +24,18 @@ package struct Misses {
 
     mutating func add(_ survey: Survey) { if known.insert(survey).inserted { surveys.append(survey) } }
 
-    /// Whether fetching these may lock keys in one of those slots. A span also holds slots outside its range.
-    package func concern(_ others: SlotSet) -> Bool {
-        slots.contains { others.contains($0.key) && !$0.value.names.isEmpty }
-            || surveys.contains { $0.indices.count > 1 || Slot($0.indices.lowerBound).map(others.contains) == true }
+    mutating func note(key: [UInt8]) { if keys.last != key { keys.append(key) } }
+
+    package func concern(anyOf names: Set<[UInt8]>) -> Bool { keys.contains(where: names.contains) }
+
+    /// Whether it has to list or count the keys of one of those slots. A span also holds slots outside its range.
+    package func survey(anyOf slots: SlotSet) -> Bool {
+        surveys.contains { survey in
+            switch survey.walk {
+            case .keys, .census: survey.indices.count > 1 || Slot(survey.indices.lowerBound).map(slots.contains) == true
+            case .pages, .members: false
+            }
+        }
     }
 }
 

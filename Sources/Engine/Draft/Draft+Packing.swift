@@ -14,17 +14,35 @@ extension Draft {
         static var expires: Flags { Flags(rawValue: 4) }
         static var isQuiet: Flags { Flags(rawValue: 8) }
         static var wasShortLived: Flags { Flags(rawValue: 16) }
+        /// Only the expiry of a string changes. Its value is left out.
+        static var keepsValue: Flags { Flags(rawValue: 32) }
     }
 
     private static let packedHeadBytes: Int = 19
 
+    /// An upper bound of the size of `packedChanges`.
+    package var packedBytes: Int {
+        var bytes: Int = changedBytes
+        if hasBases { forEachChanged { if Self.keepsValue($0) { bytes -= $0.bytes.count } } }
+        return bytes
+    }
+
+    /// True for a string of `patchBytesMin` or more that still has its stored value.
+    private static func keepsValue(_ entry: DraftEntry) -> Bool {
+        let base: UnsafeRawBufferPointer = entry.cell.pointee.base
+        return !base.isEmpty && base.baseAddress == entry.bytes.baseAddress && base.count == entry.bytes.count
+            && entry.kind == .plain && entry.database != nil
+    }
+
     package var packedChanges: [UInt8] {
-        var writer: ByteWriter = ByteWriter(reserving: changedBytes)
+        var writer: ByteWriter = ByteWriter(reserving: packedBytes)
         forEachChanged { entry in
-            let value: UnsafeRawBufferPointer = entry.bytes
+            let flags: Flags = Self.flags(of: entry)
+            let value: UnsafeRawBufferPointer =
+                flags.contains(.keepsValue) ? UnsafeRawBufferPointer(start: nil, count: 0) : entry.bytes
             writer.pack(count: Self.packedHeadBytes + entry.name.count + value.count) {
                 $0.pack(entry.slot.rawValue)
-                $0.pack(Self.flags(of: entry).rawValue)
+                $0.pack(flags.rawValue)
                 $0.pack(entry.expiry?.milliseconds ?? 0)
                 $0.pack(field: entry.name)
                 $0.pack(field: value)
@@ -39,11 +57,13 @@ extension Draft {
         if entry.kind == .collection { flags.insert(.isCollection) }
         if entry.expiry != nil { flags.insert(.expires) }
         if entry.cell.pointee.state.isQuiet { flags.insert(.isQuiet) }
+        if keepsValue(entry) { flags.insert(.keepsValue) }
         return flags
     }
 
     /// - Parameter mayRead: whether a record can be read without a disk, so that its change can be logged as a patch.
     /// - Returns: false if the bytes are malformed.
+    /// - Precondition: `patchBytesMin` is at most that of the draft that has packed them.
     package func make(packed changes: [UInt8], mayRead: (UnsafeRawBufferPointer, Slot) -> Bool) -> Bool {
         var reader: ByteReader = ByteReader(changes)
         while !reader.isAtEnd {
@@ -53,7 +73,8 @@ extension Draft {
             else { return false }
             changes.withUnsafeBytes { bytes in
                 let name: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[name])
-                let isRead: Bool = flags.contains(.isQuiet) || value.count >= patchBytesMin && mayRead(name, slot)
+                let isRead: Bool =
+                    !flags.isDisjoint(with: [.isQuiet, .keepsValue]) || value.count >= patchBytesMin && mayRead(name, slot)
                 change(
                     isRead ? entry(name, in: slot) : unread(name, in: slot), to: UnsafeRawBufferPointer(rebasing: bytes[value]),
                     expiry: flags.contains(.expires) ? Timestamp(milliseconds: expiry) : nil, flags)
@@ -68,6 +89,7 @@ extension Draft {
             if flags.contains(.wasShortLived) { (entry.cell.pointee.wasOwnRemoved, hasRemovedOwn) = (true, true) }
             return
         }
+        guard !flags.contains(.keepsValue) else { return keepValue(of: entry, expiry: expiry) }
         if flags.contains(.isQuiet) { beginQuietChanges() }
         defer { endQuietChanges() }
         guard flags.contains(.isCollection) || value.count < Limits.largeValueBytes else {
@@ -75,5 +97,12 @@ extension Draft {
         }
         edit(entry, as: flags.contains(.isCollection) ? .collection : .plain, count: value.count).copyMemory(from: value)
         setExpiry(expiry, of: entry)
+    }
+
+    private func keepValue(of entry: DraftEntry, expiry: Timestamp?) {
+        guard !entry.isThere else { return setExpiry(expiry, of: entry) }
+        // Its old expiry has passed since the vote.
+        let stored: UnsafeRawBufferPointer = entry.cell.pointee.base
+        if !stored.isEmpty { put(Content(digesting: Array(stored)), expiry: expiry, at: entry) }
     }
 }

@@ -91,8 +91,11 @@ package final class CommandInfo: Sendable {
     /// GET and SET have the first two places in the table.
     package func isBareGetOrSet(argumentCount: Int) -> Bool { place < 2 && argumentCount == 2 + place }
 
-    /// Whether it touches no slot but those of the keys that it names.
-    package var keepsToItsSlot: Bool { isForLists && kind.isData && !hasHiddenKeys }
+    /// False for a SORT with BY or GET, and for a command that names a second database.
+    func keepsToNamedKeys(with words: UnsafeBufferPointer<UnsafeRawBufferPointer>) -> Bool {
+        if hasHiddenKeys { return !words.dropFirst(2).contains { $0.means("by") || $0.means("get") } }
+        return !mayRelocate || name == "copy" && !words.dropFirst(3).contains { $0.means("db") }
+    }
 
     /// - Parameter script: the one that the command runs, if any.
     package func isWrite(running script: Script?) -> Bool {

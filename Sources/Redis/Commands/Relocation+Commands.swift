@@ -31,4 +31,12 @@ extension CommandInfo {
     package func relocation(of command: RESPCommand, in database: Database) -> Relocation? {
         mayRelocate ? try? Relocation(command, in: database) : nil
     }
+
+    /// The keys that the command names, also in other databases.
+    package func declaredKeys(of command: RESPCommand, in database: Database, _ layout: DatabaseLayout)
+        -> [(key: [UInt8], database: Database)]
+    {
+        relocation(of: command, in: database)?.resolved(in: layout).places.map { ($0.key, $0.database) }
+            ?? keys(of: command).map { ($0, database) }
+    }
 }

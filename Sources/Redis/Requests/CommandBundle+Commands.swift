@@ -15,46 +15,63 @@ extension CommandBundle {
 
     /// Nil if the procedure needs more than a bundle offers.
     package init?(_ procedure: Procedure, shards: ShardMap? = nil) {
-        // A script that has never run may be what kills a node, so it must not be retried at one leader after the other.
-        guard procedure.database == .zero, procedure.manner == .whole || procedure.manner == .alone,
-            !procedure.isInquiry, procedure.rights == nil, procedure.need != .nothing, procedure.lossesMax > 1
+        guard procedure.database == .zero, procedure.manner == .whole || procedure.manner == .alone, !procedure.isInquiry,
+            procedure.lossesMax > 1
         else { return nil }
         self.init()
         var scripts: ArraySlice<Script?> = procedure.scripts[...]
         for command in procedure.commands {
-            guard !command.hasLargeWords, commands.size + command.size <= Self.procedureBytesMax,
-                let info = CommandTable.find(command), info.accepts(count: command.count),
-                slots.count + (info.merge == nil ? 0 : command.count / info.keyStep) <= Self.keysMax
-            else { return nil }
+            guard let info = CommandTable.find(command) else { return nil }
             let script: Script? = if case .script = info.kind { scripts.popFirst() ?? nil } else { nil }
-            var isAppended: Bool = false
-            command.withWords { isAppended = append($0, resp: nil, info, script, procedure.version, shards: shards) }
-            guard isAppended else { return nil }
+            guard append(command, info, script, in: .zero, of: procedure, shards: shards) else { return nil }
         }
         watch(procedure.watchedKeys)
     }
 
-    /// - Parameter resp: the command as the client sent it, if that is at hand.
-    /// - Returns: false if the command may block or use keys of several shards together. Nothing is appended then.
-    package mutating func append(
-        _ arguments: Arguments, resp: UnsafeRawBufferPointer?, _ info: CommandInfo, _ script: Script?, _ version: RESPVersion,
+    /// - Returns: false if the command cannot run at a leader by itself. Nothing is appended then.
+    mutating func append(
+        _ command: RESPCommand, _ info: CommandInfo, _ script: Script?, in database: Database, of procedure: Procedure,
         shards: ShardMap?
     ) -> Bool {
-        // Only the session checks a subcommand, so one that is still in the read buffer stays out.
-        guard info.isForLists || info.isContainerOnKeys && resp == nil, !info.hasHiddenKeys, !info.mayWait(with: arguments)
+        // A script that has never run may be what kills a node, so it must not be retried at one leader after the other. A client
+        // that skips its own invalidations has to learn every slot that it has changed.
+        guard info.kind.isData || procedure.rights == nil && procedure.lossesMax > 1 && !procedure.commitsAlone,
+            procedure.need != .nothing, !command.hasLargeWords, commands.size + command.size <= Self.procedureBytesMax,
+            info.accepts(count: command.count),
+            slots.count + (info.merge == nil ? 0 : command.count / info.keyStep) <= Self.keysMax
         else { return false }
-        var flags: CommandView.Flags = version == .three ? .resp3 : []
-        guard info.kind.isData || script != nil else { return false }
-        if info.isWrite(running: script) { flags.insert(.writes) }
-        if let merge = info.merge, arguments.count > 1 + info.keyStep {
+        var flags: CommandView.Flags = CommandView.Flags(procedure.version, reportsReads: procedure.reportsReads)
+        // In a transaction it does not block.
+        if info.mayWait, procedure.manner == .whole { flags.insert(.transaction) }
+        var isAppended: Bool = false
+        command.withWords {
+            isAppended = append($0, resp: nil, info, script, in: database, flags, shards: procedure.commitsAlone ? nil : shards)
+        }
+        return isAppended
+    }
+
+    /// - Parameters:
+    ///   - resp: the command as the client sent it, if that is at hand.
+    ///   - flags: those that do not depend on the command.
+    /// - Returns: false if the command may block or use keys of several shards together. Nothing is appended then.
+    package mutating func append(
+        _ arguments: Arguments, resp: UnsafeRawBufferPointer?, _ info: CommandInfo, _ script: Script?, in database: Database,
+        _ flags: CommandView.Flags, shards: ShardMap?
+    ) -> Bool {
+        // Only the session checks a subcommand, so one that is still in the read buffer stays out.
+        guard info.kind.isData || script != nil, !info.isContainer || resp == nil, info.keepsToNamedKeys(with: arguments),
+            !info.mayWait(with: arguments) || flags.contains(.transaction)
+        else { return false }
+        let flags: CommandView.Flags = info.isWrite(running: script) ? flags.union(.writes) : flags
+        if let merge = info.merge, arguments.count > 1 + info.keyStep, database == .zero {
             return split(arguments, step: info.keyStep, merge, flags)
         }
         guard
-            let (slot, isWide) = info.evidentSlot(of: arguments, in: .zero).map({ ($0, false) })
+            let (slot, isWide) = info.evidentSlot(of: arguments, in: database).map({ ($0, false) })
                 ?? Self.reach(of: arguments, info, shards)
         else { return false }
         func add(_ resp: UnsafeRawBufferPointer) {
-            append(CommandView(resp, script: script, in: .zero, flags), in: slot, hasOtherSlots: isWide)
+            append(CommandView(resp, script: script, in: database, flags), in: slot, hasOtherSlots: isWide)
         }
         guard let resp else {
             var writer: RESPWriter = RESPWriter(.two)

@@ -71,7 +71,7 @@ final class ProbeJob: RedisJob {
     /// SCRIPT KILL.
     /// - Returns: whether it was running.
     func kill() -> Bool {
-        guard let longSince, longSince.duration(to: .now) >= LongCommands.killableAfter else { return false }
+        guard let longSince, longSince.duration(to: .now) >= ServingSettings.killableAfter else { return false }
         isKilled = true
         return true
     }

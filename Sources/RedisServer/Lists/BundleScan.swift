@@ -54,7 +54,8 @@ struct BundleScan {
             open = nil
         default:
             let (script, version): (Script?, RESPVersion) = (script(of: arguments, info), conversation.session.version)
-            guard bundle.append(arguments, resp: resp, info, script, version, shards: shards) else { return false }
+            let flags: CommandView.Flags = CommandView.Flags(version, reportsReads: false)
+            guard bundle.append(arguments, resp: resp, info, script, in: .zero, flags, shards: shards) else { return false }
         }
         if open == nil { unitCount += 1 }
         places.append(info.place)

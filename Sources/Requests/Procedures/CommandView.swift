@@ -18,6 +18,10 @@ package struct CommandView {
 
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
+        package init(_ version: RESPVersion, reportsReads: Bool) {
+            self = [version == .three ? .resp3 : [], reportsReads ? .reportsReads : []]
+        }
+
         package static var writes: Flags { Flags(rawValue: 1) }
         package static var addsData: Flags { Flags(rawValue: 2) }
         package static var resp3: Flags { Flags(rawValue: 4) }
@@ -25,6 +29,8 @@ package struct CommandView {
         package static var transaction: Flags { Flags(rawValue: 8) }
         /// As `Procedure.Manner.pipeline`.
         package static var pipeline: Flags { Flags(rawValue: 16) }
+        /// As `Procedure.reportsReads`.
+        package static var reportsReads: Flags { Flags(rawValue: 32) }
     }
 
     package init(_ resp: UnsafeRawBufferPointer, script: Script? = nil, in database: Database, _ flags: Flags) {
@@ -66,7 +72,7 @@ package struct CommandView {
         if flags.contains(.addsData) { procedure.need = .room }
         if let script {
             procedure.scripts = Array(repeating: script.takeUnretainedValue(), count: procedure.commands.count)
-            procedure.lossesMax = Procedure.lossesOfProvenScriptMax
+            (procedure.lossesMax, procedure.reportsReads) = (Procedure.lossesOfProvenScriptMax, flags.contains(.reportsReads))
         }
         return procedure
     }

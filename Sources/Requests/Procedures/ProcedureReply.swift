@@ -141,6 +141,13 @@ package struct ProcedureReply {
         }
     }
 
+    /// The same, but what the command has published or reported as read is appended to `other`.
+    package mutating func next(reportingTo other: inout ProcedureReply) -> ArraySlice<UInt8>? {
+        next { kind, piece in
+            if let kind, kind == .publication || kind == .readKey { piece.withUnsafeBytes { other.append(kind, $0) } }
+        }
+    }
+
     /// The pieces up to the end of the next reply, or all that are left if there is none.
     mutating func nextPieces() -> [UInt8] {
         let start: Int = place

@@ -12,7 +12,10 @@ extension TorcNode {
     var scriptTimeLimit: Duration { ringNode.service.longCommands.scriptTimeLimit }
     var runningScripts: [(procedure: Procedure, time: Duration)] { ringNode.service.longCommands.runningScripts }
 
-    func killLongScripts() -> Int { ringNode.service.longCommands.killScripts() + ringNode.coordinator.crossSlot.killScripts() }
+    func killLongScripts() -> Int {
+        ringNode.service.longCommands.killScripts() + ringNode.service.longParts.killScripts()
+            + ringNode.coordinator.crossSlot.killScripts()
+    }
 
     func wireProcedures() {
         let (service, redis) = (ringNode.service, redis)

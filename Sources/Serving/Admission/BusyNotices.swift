@@ -31,16 +31,18 @@ package final class BusyNotices: ReplicatorAccess {
     private let slotLocks: SlotLocks
     private let reservations: Reservations
     private let keyLocks: KeyLocks
+    private let longParts: LongParts
 
     init(
         _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ queue: WaitQueue,
         _ runState: RunState, _ snapshots: Snapshots, _ responder: Responder, _ mirrorHold: MirrorHold, _ clearance: Clearance,
-        _ waitingRequests: WaitingRequests, _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks
+        _ waitingRequests: WaitingRequests, _ slotLocks: SlotLocks, _ reservations: Reservations, _ keyLocks: KeyLocks,
+        _ longParts: LongParts
     ) {
         (self.replicator, self.config, self.lockTable, self.queue) = (replicator, config, lockTable, queue)
         (self.runState, self.snapshots, self.responder, self.mirrorHold) = (runState, snapshots, responder, mirrorHold)
         (self.clearance, self.waitingRequests, self.slotLocks) = (clearance, waitingRequests, slotLocks)
-        (self.reservations, self.keyLocks) = (reservations, keyLocks)
+        (self.reservations, self.keyLocks, self.longParts) = (reservations, keyLocks, longParts)
     }
 
     /// Every tick.
@@ -49,14 +51,18 @@ package final class BusyNotices: ReplicatorAccess {
         for command in lockTable.longCommands where command.runsScript && command.runTime >= config.settings.busyAfter {
             refuseHeld(behind: command)
         }
-        guard now >= nextNoticeAt, !waitingRequests.blockedShards.isEmpty || !lockTable.longCommands.isEmpty else { return }
+        guard now >= nextNoticeAt,
+            !waitingRequests.blockedShards.isEmpty || !lockTable.longCommands.isEmpty || !longParts.runs.isEmpty
+        else { return }
         nextNoticeAt = now + settings.requestTimeout / 8
         var shards: ShardSet = waitingRequests.blockedShards
         for command in lockTable.longCommands { shards.insert(replicator.shard(of: command.request.slot)) }
+        for run in longParts.runs { shards.insert(replicator.shard(of: run.request.slot)) }
         for replica in shards.map(replica) {
             guard replica.leadership != nil, isBusy(replica) else { continue }
             refuseHeldByScripts(in: replica)
             for command in lockTable.longCommands(in: replica) { _ = tellToWait(for: command.request, at: command.origin) }
+            for run in longParts.runs where replica.holds(run.request.slot) { _ = tellToWait(for: run.request, at: run.origin) }
             var renewed: Set<WaitQueue.Sender> = []
             waitingRequests.renewWaiting(in: replica) { held in
                 guard replica.isPartial else { return tellToWait(for: held.request, at: held.origin) }

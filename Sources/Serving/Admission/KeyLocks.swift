@@ -44,6 +44,11 @@ final class KeyLocks: ReplicatorAccess {
         return !yields && !yieldsToSpan(owner, replica) && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
     }
 
+    /// True if the other half of a `DividedTransaction` has one of these keys.
+    func isHeld(_ claim: Claim, by owner: TransactionID, _ replica: Replica) -> Bool {
+        holders(against: claim, replica).contains { $0.owner == owner }
+    }
+
     func wound(holdersOf claim: Claim, for owner: TransactionID, _ replica: Replica) -> Bool {
         endAll(holders(against: claim, replica), if: { owner < $0.owner }, replica)
     }

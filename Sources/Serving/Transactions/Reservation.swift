@@ -54,6 +54,7 @@ final class Reservation {
     }
 
     func lock(hashes: [UInt64], isShared: Bool) { (keys, self.isShared) = (Set(hashes), isShared) }
+    func lock(hash: UInt64) { keys?.insert(hash) }
 
     func renew(isLong: Bool, at now: Instant) { (self.isLong, heardAt) = (isLong, now) }
     func onFetch(runsScript: Bool, at now: Instant) { (self.runsScript, heardAt) = (runsScript, now) }

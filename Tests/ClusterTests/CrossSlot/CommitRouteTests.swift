@@ -44,48 +44,6 @@ final class CommitRouteTests: XCTestCase {
         #endif
     }
 
-    private func makeLongList(_ key: String) {
-        ring.fill("rpush \(key) " + (0..<20_000).map { "element-of-a-long-list-\($0)" }.joined(separator: " "))
-    }
-
-    func test_editOfALongList_besideARenameAcrossShards_runsAtItsLeader() {
-        let (list, a, b) = (apart[0], apart[1], apart[2])
-        makeLongList(list)
-        ring.run("set \(a) 7")
-        let bytes = ring.bytes {
-            XCTAssertEqual(
-                ring.run("lrem \(list) 0 element-of-a-long-list-9000; rename \(a) \(b); llen \(list); incr \(b)"),
-                ":1 +OK :19999 :8")
-        }
-        XCTAssertLessThan(bytes, 100_000)
-        XCTAssertEqual(ring.run("llen \(list); get \(a); get \(b)", isWrite: false), ":19999 $-1 8")
-    }
-
-    func test_editOfAWatchedLongList_runsAtItsLeader() throws {
-        let (list, other) = (apart[0], apart[1])
-        makeLongList(list)
-        guard case .found(let head) = ring.ring.ask(.get, key: Array(list.utf8), in: SplitRing.slot(list)) else {
-            return XCTFail()
-        }
-        var transaction = ring.transaction("lrem \(list) 0 element-of-a-long-list-9000; incr \(other)")
-        transaction.expectations = [
-            KeyedWrite(key: Array(list.utf8), write: Write(.read, if: .version(head.version), for: .kept))
-        ]
-        transaction.watchedAt = [head.version]
-        XCTAssertLessThan(
-            ring.bytes { XCTAssertEqual(DatabaseRing.text(of: ring.run(transaction, from: list)), ":1 :1") }, 100_000)
-        guard case .aborted = ring.run(transaction, from: list) else { return XCTFail("it was carried out again") }
-    }
-
-    func test_dividedTransaction_whoseRestReachesIntoTheBundle_isMadeWholeAgain() {
-        let (list, weights) = (apart[0], apart[1])
-        makeLongList(list)
-        ring.run("rpush \(weights) \(list)")
-        // SORT reads the key that its element names.
-        let text = "lrem \(list) 0 element-of-a-long-list-9000; set \(list) short; sort \(weights) by nosort get *"
-        XCTAssertEqual(ring.run(text), ":1 +OK *1 short")
-    }
-
     func test_smallOperand_isLookedUpAtTheLeaderOfALargeOne() {
         let (few, set, sorted) = (apart[0], apart[1], apart[2])
         let members = (0..<40_000).map { "member-of-a-large-set-\($0)" }

@@ -52,9 +52,12 @@ final class LongPartTests: XCTestCase {
         let cases = [
             ("lpos \(list) none; get \(a)", false, "$-1 7"), ("\(edit); incr \(a)", true, ":1 :8"),
             ("\(edit); rename \(a) \(b); llen \(list)", true, ":0 +OK :19999"),
+            ("lpos \(list) none; sintercard 2 {\(a)}s {\(b)}s", false, "$-1 :0"),
+            ("\(edit); object encoding {\(list)}none; incr \(b)", true, ":0 $-1 :9"),
+            ("eval return(redis.call('lpos',KEYS[1],'none')) 1 \(list); incr \(b)", true, "$-1 :10"),
         ]
         for (text, isWrite, reply) in cases {
-            XCTAssertLessThan(ring.bytes { XCTAssertEqual(ring.run(text, isWrite: isWrite), reply) }, 100_000, text)
+            XCTAssertLessThan(ring.bytes { XCTAssertEqual(ring.run(text, from: list, isWrite: isWrite), reply) }, 100_000, text)
         }
     }
 
@@ -95,9 +98,52 @@ final class LongPartTests: XCTestCase {
         XCTAssertEqual(DatabaseRing.text(of: ring.ring.wait(for: answers[0])), ":1 :1")
     }
 
-    func test_commandThatOutlastsTheOtherLocks_takesTheGeneralRoute() {
-        found { $0.serving.slicePause = .milliseconds(200) }
-        XCTAssertEqual(ring.run("\(edit); incr \(a)"), ":1 :8")
-        XCTAssertGreaterThan(ring.counts.runs, 0)
+    func test_commandThatOutlastsReservationsAndTimeouts_staysAtItsLeader_andKeepsOthersWaiting() {
+        found { $0.serving.slicePause = .milliseconds(500) }
+        let (runs, began, answer) = (ring.counts.runs, ring.ring.nodes.now, begin("\(edit); incr \(a)"))
+        var write = ring.transaction("incr \(a)")
+        write.spansSlots = false
+        XCTAssertEqual(DatabaseRing.text(of: ring.run(write, from: a)), ":9")
+        XCTAssertEqual(DatabaseRing.text(of: answer()), ":1 :8")
+        XCTAssertGreaterThan(ring.ring.nodes.now.since(began), .seconds(3))
+        XCTAssertEqual([ring.counts.runs, ring.counts.retries], [runs, 0])
+    }
+
+    /// It adds 1 to a key that it does not declare, and scans the list in between.
+    private func slowIncrement(of key: String) -> String {
+        "eval return(redis.call('set','\(key)',redis.call('get','\(key)')+(redis.call('lpos',KEYS[1],'none')or(1)))) 1 \(list)"
+    }
+
+    func test_undeclaredKeyOfAScript_isLockedWhenItIsRead() {
+        let key = "{\(list)}n"
+        ring.run("set \(key) 1")
+        let runs = ring.counts.runs
+        let answer = begin("\(slowIncrement(of: key)); incr \(a)")
+        var write = ring.transaction("incrby \(key) 10")
+        write.spansSlots = false
+        XCTAssertEqual(DatabaseRing.text(of: ring.run(write, from: key)), ":12")
+        XCTAssertEqual(DatabaseRing.text(of: ring.ring.wait(for: answer)), "+OK :8")
+        XCTAssertEqual(ring.counts.runs, runs)
+    }
+
+    func test_undeclaredKeyInAnotherSlot_sendsTheScriptDownTheGeneralRoute() throws {
+        let together = ring.choose(from: Self.keys, areTogether: true).filter { $0 != a && $0 != b }
+        if together[0] != list { ring.run("rename \(list) \(together[0])") }
+        list = together[0]
+        ring.run("set \(together[1]) 1")
+        XCTAssertEqual(ring.run("\(slowIncrement(of: together[1])); incr \(a)", from: list), "+OK :8")
+        XCTAssertEqual(ring.run("get \(together[1])", isWrite: false), "2")
+    }
+
+    private var endlessScript: String {
+        "eval while(not(redis.call('get','{\(list)}'..math.random())))do(type)(KEYS)end 1 \(list)"
+    }
+
+    func test_script_canBeKilled() throws {
+        let answer = begin("incr {\(list)}n; \(endlessScript); incr \(a)")
+        ring.ring.nodes.run(for: .milliseconds(100))
+        XCTAssertEqual(try XCTUnwrap(leader?.node).service.longParts.killScripts(), 1)
+        XCTAssertEqual(ring.ring.wait(for: answer), .refused(.killed))
+        XCTAssertEqual(ring.run("mget {\(list)}n \(a)", isWrite: false), "*2 $-1 7")
     }
 }

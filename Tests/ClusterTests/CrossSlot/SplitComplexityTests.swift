@@ -68,8 +68,6 @@ final class SplitComplexityTests: XCTestCase {
                 var limit = Self.bytesOfFewPages + 5 * reply
                 // These need all of each operand.
                 if linear.contains(sample), Set(keys(of: line)).count > 1 { limit += 100 * Self.size }
-                // A vote has the whole value of a string without pages, for each of the two other members.
-                if line.hasPrefix("expire whole") { limit += 2 * 125 * Self.size }
                 XCTAssertLessThanOrEqual(sent, limit, "\(other); \(line)")
             }
         }

@@ -1,11 +1,13 @@
 import TorcBase
 import TorcInterface
 import TorcModel
+import TorcRedis
 import TorcRequests
 import XCTest
 
 @testable import TorcCluster
 @testable import TorcCoordination
+@testable import TorcProcedures
 @testable import TorcReplication
 
 /// Five whole nodes in virtual time that have the slots of some keys, and count the bytes between them.
@@ -42,9 +44,13 @@ final class SplitRing {
         return areTogether ? groups.max { $0.count < $1.count }! : groups.map { $0[0] }
     }
 
-    func transaction(_ text: String, isWrite: Bool = true) -> Procedure {
-        guard case .procedure(var procedure) = ring.commands(text, in: .zero, isWrite: isWrite) else { preconditionFailure() }
+    /// Its scripts count as having run before.
+    func transaction(_ text: String, in database: Database = .zero, isWrite: Bool = true) -> Procedure {
+        guard case .procedure(var procedure) = ring.commands(text, in: database, isWrite: isWrite) else { preconditionFailure() }
         procedure.spansSlots = true
+        procedure.scripts = procedure.commands.filter { $0.slice(0).means("eval") }.map {
+            Script(sha: Lua.sha(of: $0.slice(1)), text: $0[1], isReadOnly: false)
+        }
         return procedure
     }
 

@@ -3,8 +3,8 @@ import TorcRequests
 
 /// How the commit of a plan has ended.
 enum CommitEnd {
-    /// With the log entries that have applied the effects, as far as they are known.
-    case committed(at: Timestamp, writes: [KeyChange.Write])
+    /// With an answer for each request, and the log entries that have applied the effects, as far as they are known.
+    case committed([WriteAnswer], at: Timestamp, writes: [KeyChange.Write])
     /// Nothing was done, and nothing will be.
     case failed(Outcome)
     /// The clients get this outcome and there is no other attempt, since this one or an earlier one may have taken effect.

@@ -44,9 +44,10 @@ final class CrossSlotDriver {
     private var isKilled: Bool = false
     /// Where an attempt had staged effects. A slot takes those of only one transaction, so the next attempt locks it whole.
     private var stagedSlots: Set<Slot> = []
-    /// Set while only a part of the transaction is computed here. It is divided at most once.
+    /// Set while only a part of the transaction is computed here.
     private var division: DividedTransaction?
-    private var mayDivide: Bool = true
+    /// Those that have not been tried yet; nil until the first is needed.
+    private var otherDivisions: [DividedTransaction]?
 
     init(_ requests: [CrossSlotRequest], _ id: TransactionID, at coordinator: Coordinator) {
         (self.requests, self.id, self.coordinator) = (requests, id, coordinator)
@@ -133,29 +134,34 @@ final class CrossSlotDriver {
 
     // MARK: Fetching
 
-    /// Divides a transaction whose commands on single keys turn out to need pages or long values. It is made whole again if the rest
-    /// reaches into their slots.
+    /// Divides a transaction if a command that could run at its leader turns out to need pages or a long value. It is made whole again
+    /// if the rest reaches for the bundle's keys.
     /// - Returns: true if it has begun another attempt.
     private func redivide(for misses: Misses) -> Bool {
         if let division {
-            guard misses.concern(SlotSet(division.bundle.slots)) else { return false }
+            guard misses.concern(anyOf: division.names) || misses.survey(anyOf: division.slots) else { return false }
             restart(dividedAs: nil)
             return true
         }
-        // Keyspace events could not be put back into the order of their commands.
-        guard mayDivide, !locks.isEmpty, requests.count == 1, requests[0].name == nil, !service.keyEvents.notesEvents,
-            !service.isOneShard, let procedure = requests[0].procedure, !procedure.commitsAlone
-        else { return false }
-        let divided: DividedTransaction? = service.runState.runner?.divide(procedure)
-        mayDivide = divided != nil
-        guard let divided, misses.concern(SlotSet(divided.bundle.slots)) else { return false }
-        restart(dividedAs: divided)
+        guard !locks.isEmpty, requests.count == 1, !service.isOneShard else { return false }
+        otherDivisions = otherDivisions ?? divisions(of: requests[0])
+        guard let best = otherDivisions?.first, misses.concern(anyOf: best.names) else { return false }
+        otherDivisions?.removeFirst()
+        restart(dividedAs: best)
         return true
+    }
+
+    private func divisions(of request: CrossSlotRequest) -> [DividedTransaction] {
+        guard let procedure = request.procedure, let runner = service.runState.runner else { return [] }
+        // If nothing else has kept it from being a bundle, it is here because a script has reached beyond its shard.
+        return runner.divisions(of: procedure, in: service.layout, shards: replicator.shard(of:)).filter {
+            !$0.bundlesScripts || !$0.rest.commands.isEmpty || !procedure.expectations.isEmpty || request.name != nil
+        }
     }
 
     private func restart(dividedAs new: DividedTransaction?) {
         endAttempt()
-        (division, mayDivide, stagedSlots) = (new, false, [])
+        (division, stagedSlots) = (new, [])
         beginAttempt()
     }
 
@@ -213,7 +219,7 @@ final class CrossSlotDriver {
     /// - Returns: true if a script was still running.
     func kill() -> Bool {
         guard run != nil, runsScript, needsThread,
-            replicator.now.since(attemptedAt) >= LongCommands.killableAfter
+            replicator.now.since(attemptedAt) >= ServingSettings.killableAfter
         else { return false }
         isKilled = true
         return true
@@ -283,18 +289,19 @@ final class CrossSlotDriver {
 
     private func commit(_ plan: CrossSlotRun.Plan) {
         for piece in plan.effects.values.joined() { work.noteStep(size: piece.bytes) }
-        var ofRest: ProcedureReply?
-        if division != nil, case .written(.reply(let bytes?)) = plan.answers[0] { ofRest = ProcedureReply(bytes) }
-        let commit: PlanCommit = PlanCommit(
-            plan, and: ofRest == nil ? nil : division?.bundle, of: requests, under: locks, as: id, at: coordinator)
+        // A refusal or a broken WATCH ends the transaction without its bundle.
+        let divided: DividedTransaction? = if case .written = plan.answers[0] { division } else { nil }
+        // Staged effects need their slot to themselves.
+        if let divided, plan.effects.contains(where: { $1[0].isStaged && (divided.bundlesScripts || divided.slots.contains($0)) })
+        {
+            return restart(dividedAs: nil)
+        }
+        let commit: PlanCommit = PlanCommit(plan, dividedAs: divided, of: requests, under: locks, as: id, at: coordinator)
         stagedSlots.formUnion(commit.stagedSlots)
         planCommit = commit
-        commit.run { [self, answers = plan.answers] result in
+        commit.run { [self] result in
             switch result {
-            case .committed(let time, let writes):
-                guard let division, let ofRest else { return succeed(with: answers, at: time, writes: writes) }
-                let joined: ProcedureReply? = commit.bundleReplies.map { division.join(ofRest, $0) }
-                succeed(with: [.written(.reply(joined?.bytes))], at: time, writes: writes)
+            case .committed(let answers, let time, let writes): succeed(with: answers, at: time, writes: writes)
             case .failed(.refused(.otherSlot)) where division != nil: restart(dividedAs: nil)
             case .failed(let outcome): abandonAttempt(after: outcome)
             case .final(let outcome): end(with: outcome)
@@ -322,8 +329,8 @@ final class CrossSlotDriver {
         guard stagedSlots.isEmpty || !service.isOneShard else {
             return end(with: .busy("the ring has just become one shard"))
         }
-        // Nor does it take bundles.
-        if service.isOneShard { division = nil }
+        // Nor does it take bundles. And a script may be what has killed its leader.
+        if service.isOneShard || division?.bundlesScripts == true { division = nil }
         guard coordinator.crossSlot.mayRetry(afterAttempts: Int(id.attempt), in: replicator.now.since(startedAt)) else {
             return end(with: .busy("other transactions kept taking the slots of this one"))
         }

@@ -22,29 +22,34 @@ final class PlanCommit {
     private var indices: [ShardID: Int] = [:]
     /// The reservations that each participant's vote replaces.
     private var replaced: [[SlotLock.ID]] = []
-    private let bundle: CommandBundle?
+    private let division: DividedTransaction?
     /// For each command of the bundle, the index of its participant.
     private var routes: [Int] = []
-    /// The bundle's replies, once it is committed.
-    private(set) var bundleReplies: ProcedureReply?
+    /// One for each request. Those of a divided transaction get the bundle's replies once that has run.
+    private var answers: [WriteAnswer]
     private(set) var stagedSlots: [Slot] = []
     private let changedSlots: [Slot]
     /// Those that this node publishes, because the leaders would do so in any order.
     private var events: [NameEvent] = []
+    private let eventEnds: [Int]
+    /// The reservation under which a request with a client's id votes.
+    private let namedLock: SlotLock.ID?
     private let cut: UInt64
     private weak var commit: ParallelCommit?
     private var failure: StepFailure = StepFailure()
 
     /// Nothing is sent before `run`.
-    /// - Parameter bundle: the commands of a `DividedTransaction` that run at their leaders.
+    /// - Parameter division: the transaction of whose rest this is the plan.
     init(
-        _ plan: CrossSlotRun.Plan, and bundle: CommandBundle?, of requests: [CrossSlotRequest], under locks: HeldLocks,
+        _ plan: CrossSlotRun.Plan, dividedAs division: DividedTransaction?, of requests: [CrossSlotRequest],
+        under locks: HeldLocks,
         as id: TransactionID, at coordinator: Coordinator
     ) {
-        (self.coordinator, self.locks, request, self.id, self.bundle) = (coordinator, locks, requests[0], id, bundle)
+        (self.coordinator, self.locks, request, self.id, self.division) = (coordinator, locks, requests[0], id, division)
         (preconditions, changedSlots, cut) = (StepSender(coordinator), plan.effects.keys.sorted(), plan.cut)
+        (answers, eventEnds) = (plan.answers, plan.eventEnds)
         // A request that may be resent votes in the slot where a retry looks for the first answer, even if it changes nothing.
-        let namedLock: SlotLock.ID? = request.name == nil ? nil : locks.id(in: request.slot)
+        namedLock = request.name == nil ? nil : locks.id(in: request.slot)
         if let namedLock {
             add(plan.effects[request.slot] ?? [SlotEffects()], under: namedLock, isAnchor: true)
             participants[0].part.keptAnswer = KeptAnswer.bytes(of: plan.answers[0], ticket: namedLock.version)
@@ -56,8 +61,8 @@ final class PlanCommit {
             }
             add(pieces, under: lock, isAnchor: false)
         }
-        if let bundle { add(bundle) }
-        if participants.count == 1 { participants[0].part.events = plan.events } else { events = plan.events }
+        if let division, request.operation.isWrite { add(division.bundle) }
+        if participants.count == 1, division == nil { participants[0].part.events = plan.events } else { events = plan.events }
         for span in locks.spans { addUnchanged(span, isRead: true) }
         for (slot, lock) in locks.slots.sorted(by: { $0.key < $1.key }) where plan.effects[slot] == nil && slot != namedLock?.slot
         {
@@ -65,6 +70,8 @@ final class PlanCommit {
             addUnchanged(SlotLock.ID(slot: slot, version: lock.ticket), isRead: isRead)
         }
         if participants.count > 1 { confirmDoubtfulShards() }
+        // The parts of a read do not vote, so they take over no reservation.
+        if let division, !request.operation.isWrite { add(division.bundle) }
     }
 
     private var replicator: Replicator { coordinator.replicator }
@@ -92,6 +99,7 @@ final class PlanCommit {
     }
 
     private func add(_ bundle: CommandBundle) {
+        let notesEvents: Bool = coordinator.service.keyEvents.notesEvents
         bundle.commands.forEach { item in
             let replica: Replica = replicator.replica(item.slot)
             let index: Int = indices[replica.shard] ?? participants.count
@@ -100,7 +108,7 @@ final class PlanCommit {
             }
             indices[replica.shard] = index
             participants[index].part.commands.append(item)
-            participants[index].part.mayRunLong = true
+            (participants[index].part.mayRunLong, participants[index].part.returnsEvents) = (true, notesEvents)
             routes.append(index)
             return true
         }
@@ -147,9 +155,34 @@ final class PlanCommit {
     // MARK: Running
 
     func run(onEnd: @escaping (CommitEnd) -> Void) {
-        guard bundle != nil else { return vote(by: nil, onEnd: onEnd) }
+        guard let division else { return vote(by: nil, onEnd: onEnd) }
         let commit: ParallelCommit = makeCommit()
-        commit.lock(onEnd: { [self, unowned commit] in end(commit, $0, onEnd) }) { [self] in vote(by: commit, onEnd: onEnd) }
+        guard request.operation.isWrite else {
+            return commit.read { [self, unowned commit] in
+                guard case .done = $0 else { return end(commit, $0, onEnd) }
+                join(division, ranBy: commit)
+                vote(by: nil, onEnd: onEnd)
+            }
+        }
+        commit.lock(onEnd: { [self, unowned commit] in end(commit, $0, onEnd) }) { [self] in
+            join(division, ranBy: commit)
+            vote(by: commit, onEnd: onEnd)
+        }
+    }
+
+    /// Puts the bundle's replies and events among those of the rest.
+    private func join(_ division: DividedTransaction, ranBy commit: ParallelCommit) {
+        guard case .written(.reply(let ofRest?)) = answers[0] else { return }
+        var (replies, next): ([ProcedureReply], IndexingIterator<[Int]>) = (
+            commit.participants.map(\.replies), routes.makeIterator()
+        )
+        let ofBundle: ProcedureReply? = division.bundle.reply { reply in
+            next.next().flatMap { replies[$0].next(reportingTo: &reply) }
+        }
+        answers = [.written(.reply(ofBundle.map { division.join(ProcedureReply(ofRest), $0).bytes }))]
+        if let namedLock { commit.keep(KeptAnswer.bytes(of: answers[0], ticket: namedLock.version)) }
+        replies = commit.participants.map(\.replies)
+        events = division.joinEvents(events, endingAt: eventEnds, routes.map { replies[$0].nextEvents() })
     }
 
     /// - Parameter locked: the commit whose parts have run already.
@@ -158,7 +191,9 @@ final class PlanCommit {
             // The bundle may have waited long for its keys.
             if locked != nil, coordinator.isAbandoned(request.token) { failure.note(.abandoned) }
             if let outcome = failure.outcome { return locked?.withdraw() ?? onEnd(.failed(outcome)) }
-            guard locked != nil || !participants.isEmpty else { return onEnd(.committed(at: replicator.wallTime, writes: [])) }
+            guard locked != nil || !participants.isEmpty else {
+                return onEnd(.committed(answers, at: replicator.wallTime, writes: []))
+            }
             let commit: ParallelCommit = locked ?? makeCommit()
             commit.prepare(after: cut) { [self] in
                 for event in events { coordinator.service.keyEvents.publish(event) }
@@ -205,17 +240,16 @@ final class PlanCommit {
                 locks.positions[lock.slot] = participant.version
             }
         }
-        var (replies, next): ([ProcedureReply], IndexingIterator<[Int]>) = (
-            commit.participants.map(\.replies), routes.makeIterator()
-        )
-        bundleReplies = bundle?.reply { publish in next.next().flatMap { replies[$0].next(publish: publish) } }
-        for (slot, index) in zip(bundle?.slots ?? [], routes) { locks.positions[slot] = commit.participants[index].version }
-        let writes: [KeyChange.Write] =
-            commit.isApplied ? changedSlots.map { KeyChange.Write(slot: $0, version: locks.positions[$0] ?? .zero) } : []
+        var writes: [KeyChange.Write] = changedSlots.map { KeyChange.Write(slot: $0, version: locks.positions[$0] ?? .zero) }
+        for (slot, index) in zip(division?.bundle.slots ?? [], routes) {
+            writes.append(KeyChange.Write(slot: slot, version: commit.participants[index].version))
+            locks.positions[slot] = commit.participants[index].version
+        }
+        if !commit.isApplied { writes = [] }
         let time: Timestamp = commit.participants[0].timestamp
         // A read of the slot is held until its staged effects are applied.
         let steps: StepSender = StepSender(coordinator)
         for slot in stagedSlots { steps.add(.query(.entries([])), to: slot) }
-        steps.run { onEnd(.committed(at: time, writes: writes)) }
+        steps.run { [answers, writes] in onEnd(.committed(answers, at: time, writes: writes)) }
     }
 }

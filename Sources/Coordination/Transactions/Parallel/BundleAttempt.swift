@@ -56,18 +56,22 @@ final class BundleAttempt {
         let commit: ParallelCommit = ParallelCommit(of: parts, as: id.request, consistency, at: coordinator)
         self.commit = commit
         let onCommitted: () -> Void = { [self] in if ordersEvents { publishEvents() } }
+        let isWrite: Bool = bundles.contains(where: \.isWrite)
+        let runsFirst: Bool = !isWrite || isRetry || isContended && parts.count > 1
         let conclude: (ParallelCommit.End) -> Void = { [self] end in
             switch end {
             case .done: onEnd(.done(outcomes()))
             case .lost: onEnd(.lost)
-            case .unfit(.refused(.procedureTooSlow)) where mayRunLong: onEnd(.overran)
+            case .unfit(.refused(.procedureTooSlow)) where mayRunLong:
+                onEnd(runsFirst ? .failed(.refused(.procedureTooSlow)) : .overran)
+            case .unfit(.refused(.killed)): onEnd(.failed(.refused(.killed)))
             case .unfit: onEnd(.unfit)
             case .failed(let outcome), .repeated(let outcome): onEnd(.failed(outcome))
             }
         }
-        if !bundles.contains(where: \.isWrite) {
+        if !isWrite {
             commit.read(onEnd: conclude)
-        } else if isRetry || isContended && parts.count > 1 {
+        } else if runsFirst {
             commit.lock(onEnd: conclude) { commit.prepare(onCommitted: onCommitted, onEnd: conclude) }
         } else {
             commit.prepare(onCommitted: onCommitted, onEnd: conclude)
@@ -81,7 +85,7 @@ final class BundleAttempt {
 
     var isLong: Bool { commit?.isLong == true }
 
-    func renew() { commit?.renew() }
+    func renew(hasLongPart: Bool) { commit?.renew(hasLongPart: hasLongPart) }
 
     /// Each shard gets one part. A large bundle is first cut into ranges of slots, so that each part fits a log entry.
     private func divide() -> [ParallelCommit.Participant] {
@@ -130,9 +134,9 @@ final class BundleAttempt {
             let (anchor, end): (ParallelCommit.Participant, Int) = (
                 participants[Int(routes[next + bundle.anchor])], next + bundle.slots.count
             )
-            var reply: ProcedureReply? = bundle.reply { publish in
+            var reply: ProcedureReply? = bundle.reply { reply in
                 next += 1
-                return replies[Int(routes[next - 1])].next(publish: publish)
+                return replies[Int(routes[next - 1])].next(reportingTo: &reply)
             }
             next = end
             if let counts = summary.take() {

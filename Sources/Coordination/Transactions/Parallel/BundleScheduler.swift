@@ -31,6 +31,8 @@ package final class BundleScheduler: CoordinatorPart {
         var attemptCount: Int = 0
         var renewedAt: Instant
         var isDelayed: Bool = false
+        /// True once a leader has told it to wait.
+        var hasLongPart: Bool = false
 
         init(of requests: [Request], isLocal: Bool, since: Instant, age: Timestamp) {
             (self.requests, self.isLocal, self.since, self.age, renewedAt) = (requests, isLocal, since, age, since)
@@ -40,6 +42,7 @@ package final class BundleScheduler: CoordinatorPart {
         }
 
         var isWrite: Bool { requests[0].bundle.isWrite }
+        var mayRunLong: Bool { requests.count == 1 && requests[0].mayRunLong }
     }
 
     /// A bundle waits for company for half the time that transactions have lately taken, within these bounds.
@@ -111,7 +114,11 @@ package final class BundleScheduler: CoordinatorPart {
         if !reads.isEmpty || !writes.isEmpty { dueAt = dueAt ?? replicator.now + Self.gatherTimes.lowerBound }
     }
 
-    func onTick() {
+    /// - Parameter behindLongWork: the attempts that a leader has told to wait.
+    func onTick(behindLongWork: Set<RequestID>) {
+        for transaction in running where transaction.mayRunLong && !behindLongWork.isEmpty {
+            if let attempt = transaction.attempt, behindLongWork.contains(attempt.id.request) { transaction.hasLongPart = true }
+        }
         for transaction in running where elapsed(transaction.since) >= HotSlots.delay && transaction.attempt?.isLocking == true {
             guard !exchange(&transaction.isDelayed, with: true) else { continue }
             for request in transaction.requests where request.bundle.slots.count <= Self.hotBundleCommandsMax {
@@ -123,9 +130,9 @@ package final class BundleScheduler: CoordinatorPart {
         }
         // A long transaction, or the line for a hot key, may take longer than a reservation lasts.
         for transaction in running where elapsed(transaction.renewedAt) >= replicator.settings.failoverAfter / 4 {
-            guard isHot(transaction) || transaction.attempt?.isLong == true else { continue }
+            guard transaction.mayRunLong || isHot(transaction) || transaction.attempt?.isLong == true else { continue }
             transaction.renewedAt = replicator.now
-            transaction.attempt?.renew()
+            transaction.attempt?.renew(hasLongPart: transaction.hasLongPart)
         }
     }
 
@@ -206,8 +213,7 @@ package final class BundleScheduler: CoordinatorPart {
             of: transaction.requests.map(\.bundle), as: id, transaction.requests[0].consistency, at: coordinator)
         transaction.attempt = attempt
         transaction.attemptCount += 1
-        let mayRunLong: Bool = transaction.requests.count == 1 && transaction.requests[0].mayRunLong
-        attempt.begin(isContended: locksFirst, isRetry: transaction.attemptCount > 1, mayRunLong: mayRunLong) {
+        attempt.begin(isContended: locksFirst, isRetry: transaction.attemptCount > 1, mayRunLong: transaction.mayRunLong) {
             [unowned self, unowned transaction] in
             onEnd(of: transaction, $0)
         }

@@ -110,6 +110,9 @@ final class ParallelCommit {
         prepare(cut: max(cut, coordinator.bundles.latestCut), onCommitted)
     }
 
+    /// Replaces the `keptAnswer` of the first participant. Call this before `prepare`.
+    func keep(_ answer: [UInt8]) { participants[0].part.keptAnswer = answer }
+
     // MARK: Rounds
 
     /// - Parameter accept: returns false if the attempt has to be given up.
@@ -250,9 +253,9 @@ final class ParallelCommit {
     private static func doubt(about slot: Slot) -> String { "not every member of slot \(slot) has the transaction" }
 
     /// Keeps the locks of the parts that have run while the others wait for theirs, and the votes of a long attempt.
-    func renew() {
+    func renew(hasLongPart: Bool) {
         guard onEnd != nil, isLocking || isLong else { return }
-        coordinator.renew(participants[0].part.owner, in: participants.map(\.anchor), isLong: isLong)
+        coordinator.renew(participants[0].part.owner, in: participants.map(\.anchor), isLong: isLong || hasLongPart)
     }
 
     // MARK: Ending

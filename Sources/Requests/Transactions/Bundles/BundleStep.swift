@@ -4,7 +4,8 @@ import TorcModel
 /// What a shard is asked during a parallel commit (docs/design/cross-slot.md#parallel-commit). A request id names one attempt.
 ///
 /// A part that cannot go ahead is refused for good: with `interrupted` if another attempt may succeed, and with `otherSlot` if its
-/// commands need the general route. A `prepare` gets `procedureTooSlow` if they need more time, which only a `run` gives them.
+/// commands need the general route. A `prepare` gets `procedureTooSlow` if they need more time, which only a `run` gives them. That
+/// gets the same answer at the time limit of scripts.
 package enum BundleStep: Equatable, Sendable {
     /// A reservation under which a transaction has fetched, and what it changes in that slot.
     package struct Holding: Equatable, Sendable {
@@ -70,6 +71,14 @@ package enum BundleStep: Equatable, Sendable {
     case forget([RequestID])
     /// Asks for the vote's `Standing`. A vote that is absent will never be prepared.
     case inquire(RequestID)
+
+    /// The part of a step that may wait for keys, or run in slices.
+    package var runningPart: Part? {
+        switch self {
+        case .run(let part, _), .read(let part): part
+        case .validate, .release, .inquire, .prepare, .commit, .abort, .forget: nil
+        }
+    }
 
     package var isWrite: Bool {
         switch self {

@@ -41,6 +41,9 @@ package struct CommandBundle: Sendable {
     /// How many replies the client gets.
     package var replyCount: Int { merges.count }
 
+    /// For each of the client's commands, how many of `commands` stand for it.
+    var commandCounts: [Int] { merges.map { $0?.keyCount ?? 1 } }
+
     package var savepoint: Savepoint {
         Savepoint(size: commands.size, count: slots.count, replyCount: replyCount, isWrite: isWrite, spansSlots: spansSlots)
     }
@@ -94,16 +97,16 @@ package struct CommandBundle: Sendable {
 
     // MARK: Replies
 
-    /// - Parameter next: returns the reply of the next command in `commands`, after passing on what that has published.
+    /// - Parameter next: returns the reply of the next command in `commands`, after appending that command's other pieces to its argument.
     /// - Returns: the client's replies; nil if one is missing.
-    package func reply(from next: (_ publish: (RESPCommand) -> Void) -> ArraySlice<UInt8>?) -> ProcedureReply? {
+    package func reply(from next: (inout ProcedureReply) -> ArraySlice<UInt8>?) -> ProcedureReply? {
         var result: ProcedureReply = ProcedureReply(capacity: 16 * merges.count)
         for split in merges {
             let reply: ArraySlice<UInt8>? =
                 if let split {
-                    Self.merge(split.merge, of: split.keyCount) { next { _ in } }
+                    Self.merge(split.merge, of: split.keyCount) { next(&result) }
                 } else {
-                    next { result.append(publication: $0) }
+                    next(&result)
                 }
             guard let reply else { return nil }
             reply.withUnsafeBytes { result.append(reply: $0) }

@@ -1,7 +1,7 @@
 import TorcBase
 import TorcModel
 
-/// Commands of database 0 in one buffer. The keys of each command share a slot.
+/// Commands in one buffer. The keys of each command share a shard.
 ///
 /// This is on the wire: do not change it. Each command has its slot (2), its flags (1), the number of its script or 0 (2), and its
 /// RESP behind a length (4).
@@ -19,9 +19,13 @@ package struct CommandList: Equatable, Sendable {
 
     private static let headBytes: Int = 9
     private static let mustSucceedBit: UInt8 = 0x40
+    /// Set for a command of the database that lives in its slot.
+    private static let databaseBit: UInt8 = 0x80
 
     private var bytes: [UInt8] = []
     package private(set) var scripts: [Script] = []
+    /// The slots of the databases that it uses, apart from the sharded database 0.
+    package private(set) var homes: [Slot] = []
 
     package init() {}
 
@@ -32,7 +36,11 @@ package struct CommandList: Equatable, Sendable {
     package mutating func append(_ item: Item) {
         let resp: UnsafeRawBufferPointer = item.command.resp
         let script: UInt16 = item.command.script.map { number(of: $0.takeUnretainedValue()) } ?? 0
-        let flags: UInt8 = item.command.flags.rawValue | (item.mustSucceed ? Self.mustSucceedBit : 0)
+        var flags: UInt8 = item.command.flags.rawValue | (item.mustSucceed ? Self.mustSucceedBit : 0)
+        if item.command.database != .zero {
+            flags |= Self.databaseBit
+            if !homes.contains(item.slot) { homes.append(item.slot) }
+        }
         bytes.append(upTo: Self.headBytes + resp.count) { start in
             var target: UnsafeMutableRawPointer = UnsafeMutableRawPointer(start)
             target.pack(item.slot.rawValue)
@@ -60,12 +68,13 @@ package struct CommandList: Equatable, Sendable {
             while bytes.count - start >= Self.headBytes {
                 let (flags, script): (UInt8, Int) = (bytes[start + 2], Int(bytes.littleEndian(at: start + 3) as UInt16))
                 let end: Int = start + Self.headBytes + Int(bytes.littleEndian(at: start + 5) as UInt32)
-                guard let slot = Slot(Int(bytes.littleEndian(at: start) as UInt16)), script <= scripts.count, end <= bytes.count
+                guard let slot = Slot(Int(bytes.littleEndian(at: start) as UInt16)), script <= scripts.count, end <= bytes.count,
+                    let database = flags & Self.databaseBit == 0 ? .zero : Database(in: slot)
                 else { return false }
                 let command: CommandView = CommandView(
                     UnsafeRawBufferPointer(rebasing: bytes[(start + Self.headBytes)..<end]),
-                    script: script == 0 ? nil : scripts[script - 1], in: .zero,
-                    CommandView.Flags(rawValue: flags & ~Self.mustSucceedBit))
+                    script: script == 0 ? nil : scripts[script - 1], in: database,
+                    CommandView.Flags(rawValue: flags & ~(Self.mustSucceedBit | Self.databaseBit)))
                 guard body(Item(command, in: slot, mustSucceed: flags & Self.mustSucceedBit != 0)) else { return false }
                 start = end
             }
@@ -78,10 +87,12 @@ extension CommandList: WireFormat {
     package func write(to writer: inout ByteWriter) {
         writer.write(bytes)
         writer.write(scripts)
+        writer.write(homes)
     }
 
     package init(from reader: inout ByteReader) throws(DecodeError) {
         bytes = try reader.readBytes(max: Limits.procedureBytesMax)
         scripts = try reader.readArray(elementBytesMin: Script.shaBytes)
+        homes = try reader.readArray(elementBytesMin: 2)
     }
 }

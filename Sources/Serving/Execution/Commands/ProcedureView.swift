@@ -22,6 +22,8 @@ final class ProcedureView: SlotView {
     var hasScanned: Bool = false
     /// The long command that has this view to itself.
     weak var command: LongCommand?
+    /// The same for a long part.
+    weak var partKeys: PartKeys?
 
     /// - Parameter gate: a long command's write set reads through it.
     init(of owningSets: WriteSets, _ sources: ViewSources, behind gate: Gate?) {

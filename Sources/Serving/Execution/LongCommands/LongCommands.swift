@@ -19,8 +19,6 @@ package final class LongCommands: ReplicatorAccess {
     private static let runningMax: Int = 16
     /// How often the loop polls a command that is waiting, or computing on its own thread.
     private static let pollInterval: Duration = .milliseconds(1)
-    /// SCRIPT KILL spares scripts that have only just begun.
-    package static let killableAfter: Duration = .milliseconds(100)
 
     package let replicator: Replicator
     let config: ServingConfiguration
@@ -206,7 +204,9 @@ package final class LongCommands: ReplicatorAccess {
     /// SCRIPT KILL. Nothing of a script that still runs has been applied, so it can always be ended.
     /// - Returns: how many were ended.
     package func killScripts() -> Int {
-        let scripts: [LongCommand] = lockTable.longCommands.filter { $0.runsScript && $0.runTime >= Self.killableAfter }
+        let scripts: [LongCommand] = lockTable.longCommands.filter {
+            $0.runsScript && $0.runTime >= ServingSettings.killableAfter
+        }
         for script in scripts { script.phase = .computed(.refused(.killed)) }
         return scripts.count
     }

@@ -103,8 +103,9 @@ package final class WriteSets: ReplicatorAccess {
         if let found = keyspace.tableEntry(Array(entry.name), in: slot) { draft.fill(entry, with: found) }
     }
 
-    /// The same for a long command, which may hold only the keys that it reads.
+    /// The same for a long command or part, which may hold only the keys that it reads.
     func readAndHold(_ entry: DraftEntry, into draft: Draft) {
+        guard entry.database == nil || view.partKeys?.hold(entry, of: draft) != false else { return }
         read(entry, into: draft)
         guard entry.database != nil, let command = view.command, command.heldKeys != nil else { return }
         command.heldKeys?.add(entry, of: draft)

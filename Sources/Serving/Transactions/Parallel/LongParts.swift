@@ -8,20 +8,20 @@ import TorcWire
 
 /// Reruns a part in slices if one of its commands has exceeded its share of a turn (docs/design/cross-slot.md#long-parts).
 ///
-/// Invariant: a result counts only if the part has held every key that it used, from before the first slice.
-final class LongParts: ReplicatorAccess {
+/// Invariant: a result counts only if the part has held every key that it used, from before its first use.
+package final class LongParts: ReplicatorAccess {
     final class Run {
         let part: BundleStep.Part
         let request: ForwardedRequest
         let origin: Origin
         let held: Reservation
-        /// The hashes of the keys that it has locked.
-        fileprivate let keys: [UInt64]
+        fileprivate let keys: PartKeys
+        fileprivate var isKilled: Bool = false
         fileprivate let view: ProcedureView
         fileprivate let thread: SlicedRun<PartRunner.Result?>
 
         fileprivate init(
-            _ part: BundleStep.Part, _ request: ForwardedRequest, from origin: Origin, under held: Reservation, of keys: [UInt64],
+            _ part: BundleStep.Part, _ request: ForwardedRequest, from origin: Origin, under held: Reservation, of keys: PartKeys,
             on view: ProcedureView, _ thread: SlicedRun<PartRunner.Result?>
         ) {
             (self.part, self.request, self.origin, self.held) = (part, request, origin, held)
@@ -33,12 +33,13 @@ final class LongParts: ReplicatorAccess {
     private static let runningMax: Int = 16
     private static let pollInterval: Duration = .milliseconds(1)
 
-    private var runs: [Run] = []
+    private(set) var runs: [Run] = []
     /// When `step` is due.
     private(set) var nextStepAt: Instant?
 
-    let replicator: Replicator
+    package let replicator: Replicator
     private let config: ServingConfiguration
+    private let lockTable: LockTable
     private let runState: RunState
     private let blockedClients: BlockedClients
     private let reservations: Reservations
@@ -47,11 +48,13 @@ final class LongParts: ReplicatorAccess {
     private let partRunner: PartRunner
 
     init(
-        _ replicator: Replicator, _ config: ServingConfiguration, _ runState: RunState, _ blockedClients: BlockedClients,
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ runState: RunState,
+        _ blockedClients: BlockedClients,
         _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets, _ partRunner: PartRunner
     ) {
         (self.replicator, self.config, self.runState, self.blockedClients) = (replicator, config, runState, blockedClients)
-        (self.reservations, self.keyLocks, self.writeSets, self.partRunner) = (reservations, keyLocks, writeSets, partRunner)
+        (self.lockTable, self.reservations, self.keyLocks) = (lockTable, reservations, keyLocks)
+        (self.writeSets, self.partRunner) = (writeSets, partRunner)
     }
 
     /// Starts the part, or notes the lock that it has to wait for.
@@ -61,14 +64,15 @@ final class LongParts: ReplicatorAccess {
         -> Bool
     {
         guard part.mayRunLong, runs.count < Self.runningMax, case let gate = Gate(),
-            let runner = runState.runner?.makeRunner(behind: gate), let keys = keys(of: part, runner)
+            let runner = runState.runner?.makeRunner(behind: gate)
         else { return false }
+        let (keys, slots): ([RecordKey], Set<Slot>) = declaredKeys(of: part, runner)
+        let claim: Claim = Claim(scope: .keys(keys), isWrite: !isShared)
         var intent: Vote.Intent = Vote.Intent()
-        (intent.slots, intent.keys) = (Set(keys.map(\.slot)).sorted(), keys.map { XXH3.hash($0.name) })
-        guard partRunner.areFree(intent.slots, replica),
+        (intent.slots, intent.keys) = (slots.sorted(), keys.map { XXH3.hash($0.name) })
+        guard partRunner.areFree(intent.slots, replica), !keyLocks.isHeld(claim, by: part.owner, replica),
             !blockedClients.areAnyPromised || !intent.slots.contains(where: blockedClients.areAny(in:))
         else { return false }
-        let claim: Claim = Claim(scope: .keys(keys), isWrite: !isShared)
         guard keyLocks.makeWay(for: part.owner, in: intent.slots, against: claim, replica) else {
             runState.noteAwaited(.keys(claim))
             return true
@@ -82,20 +86,33 @@ final class LongParts: ReplicatorAccess {
         else { return false }
         let held: Reservation = reservations.reserve(intent, in: request.slot, for: part.owner, from: origin, isShared: isShared)
         if has(.runLongPartsUnlocked) { held.lock(hashes: [], isShared: isShared) }
-        runs.append(Run(part, request, from: origin, under: held, of: intent.keys, on: own, thread))
+        held.onFetch(runsScript: !part.commands.scripts.isEmpty, at: now)
+        let heldKeys: PartKeys = PartKeys(intent.keys, under: held, lockTable, keyLocks)
+        own.partKeys = heldKeys
+        runs.append(Run(part, request, from: origin, under: held, of: heldKeys, on: own, thread))
         nextStepAt = now
         return true
     }
 
-    /// Nil if one of the commands declares none.
-    private func keys(of part: BundleStep.Part, _ runner: any ProcedureRunner) -> [RecordKey]? {
-        var keys: [[UInt8]] = part.watches.map(\.expectation.key)
-        let areKnown: Bool = part.commands.forEach { item in
-            let declared: [[UInt8]] = runner.declaredKeys(of: item.command.procedure, in: config.layout).map(\.key)
-            keys += declared
-            return !declared.isEmpty
+    private func declaredKeys(of part: BundleStep.Part, _ runner: any ProcedureRunner) -> ([RecordKey], slots: Set<Slot>) {
+        var keys: [RecordKey] = part.watches.map { RecordKey(slot: $0.slot, name: $0.expectation.key) }
+        var slots: Set<Slot> = []
+        part.commands.forEach { item in
+            keys += runner.declaredKeys(of: item.command.procedure, in: config.layout).map {
+                RecordKey(slot: $0.database.slot(of: $0.key), name: $0.database.name(of: $0.key))
+            }
+            slots.insert(item.slot)
+            return true
         }
-        return areKnown ? keys.map { RecordKey(slot: Slot(key: $0), name: $0) } : nil
+        return (keys, slots.union(keys.map(\.slot)))
+    }
+
+    /// SCRIPT KILL.
+    /// - Returns: how many parts were ended.
+    package func killScripts() -> Int {
+        let scripts: [Run] = runs.filter { $0.held.runsScript && now.since($0.held.since) >= ServingSettings.killableAfter }
+        for run in scripts { run.isKilled = true }
+        return scripts.count
     }
 
     /// Frees their keys. They are refused at their next step.
@@ -122,17 +139,26 @@ final class LongParts: ReplicatorAccess {
         guard reservations.reservation(run.held.ticket, in: run.held.slot) === run.held, replica.epoch == run.part.epoch,
             replica.leadership != nil, replica.isTrusted, !replica.isSealed, !replica.isDisputed
         else { return .failure(.interrupted) }
-        // The other parts of its transaction keep their locks for a little longer than this.
-        guard now.since(run.held.since) < min(settings.failoverAfter, settings.requestTimeout) / 2 else {
-            return .failure(.otherSlot)
+        guard !run.isKilled else { return .failure(.killed) }
+        guard now.since(run.held.since) <= .milliseconds(config.parameters.scriptTimeLimitMilliseconds) else {
+            return .failure(.procedureTooSlow)
         }
         let progress: SlicedRun<PartRunner.Result?>.Progress = writeSets.showing(run.view) {
             run.thread.advance(by: config.settings.slice)
         }
         guard failure == nil, !integrity.stopIfCorrupt(replica) else { return .failure(.interrupted) }
         if case .computing = progress, runs.isEmpty { nextStepAt = now + Self.pollInterval }
-        guard case .finished(let result) = progress else { return nil }
-        guard let result, Set(run.keys).isSuperset(of: result.intent.keys) else { return .failure(.otherSlot) }
+        guard case .finished(let result) = progress else { return run.keys.areInsufficient ? .failure(.otherSlot) : nil }
+        let draft: Draft = run.view.draft
+        // These include the keys that it has replaced without looking.
+        for key in draft.entries where result != nil && key.database != nil && key.kind != .unread {
+            run.keys.hold(key, of: draft)
+        }
+        guard let result, !run.keys.areInsufficient else {
+            draft.isVoid = true
+            draft.end()
+            return .failure(.otherSlot)
+        }
         partRunner.noteLookups(of: result)
         return .success(result)
     }

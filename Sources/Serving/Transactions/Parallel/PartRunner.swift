@@ -5,7 +5,7 @@ import TorcModel
 import TorcReplication
 import TorcRequests
 
-/// Runs a shard's part of a bundle, behind all writes in the log. Its commands may use any key of database 0 in the shard. It changes
+/// Runs a shard's part of a bundle, behind all writes in the log. Its commands may use any key of their databases in the shard. It changes
 /// and locks nothing.
 final class PartRunner: ReplicatorAccess {
     struct Result {
@@ -25,13 +25,19 @@ final class PartRunner: ReplicatorAccess {
 
     /// Larger parts are left to the general route, which stages long effects and sends long replies in pieces.
     private static let replyBytesMax: Int = 1 << 20
-    private static let changedBytesMax: Int = 4 << 20
+    private static let voteBytesMax: Int = 4 << 20
+    /// This includes the values that a vote leaves out, since the commit's entry may have to carry them.
+    private static let changedBytesMax: Int = Limits.procedureEntryBytesMax - voteBytesMax
     private static let commandsPerClockRead: Int = 256
     /// One key of a split command counts as this fraction of a command.
     private static let splitKeysPerCommand: Int = 64
+    /// Keeps pages, which would be copied before each edit, below the length from which the write set remembers stored values.
+    private static let keptValueFactor: Int = 64
 
     let replicator: Replicator
+    private let config: ServingConfiguration
     private let lockTable: LockTable
+    private let keyspace: Keyspace
     private let runState: RunState
     private let cold: ColdReads
     private let clearance: Clearance
@@ -43,18 +49,21 @@ final class PartRunner: ReplicatorAccess {
     private let executor: Executor
 
     init(
-        _ replicator: Replicator, _ lockTable: LockTable, _ runState: RunState, _ cold: ColdReads, _ clearance: Clearance,
+        _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
+        _ runState: RunState, _ cold: ColdReads, _ clearance: Clearance,
         _ evictor: Evictor, _ memory: MemoryLimits, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets,
         _ executor: Executor
     ) {
-        (self.replicator, self.lockTable, self.runState, self.cold) = (replicator, lockTable, runState, cold)
+        (self.replicator, self.config, self.lockTable, self.runState, self.cold) = (replicator, config, lockTable, runState, cold)
         (self.clearance, self.evictor, self.memory, self.reservations) = (clearance, evictor, memory, reservations)
-        (self.keyLocks, self.writeSets, self.executor) = (keyLocks, writeSets, executor)
+        (self.keyspace, self.keyLocks, self.writeSets, self.executor) = (keyspace, keyLocks, writeSets, executor)
     }
 
     func run(_ part: BundleStep.Part, isWrite: Bool, anchor: Slot, _ replica: Replica) throws(Refusal) -> Result {
         if let scope = part.flush { return try lockAll(for: scope, replica) }
-        guard let runner = runState.runner, !isWrite || hasRoom(replica) else { throw .unfit }
+        guard let runner = runState.runner, !isWrite || hasRoom(for: part, replica),
+            !part.commands.homes.contains(where: keyspace.mayBeFlushing)
+        else { throw .unfit }
         runState.clearOverrun()
         let view: ProcedureView = begin(isWrite: isWrite, anchor: anchor, replica)
         defer {
@@ -66,11 +75,14 @@ final class PartRunner: ReplicatorAccess {
             areFree(result.intent.slots, replica)
         else {
             view.draft.isVoid = true
-            // Only the general route can kill a script.
-            throw runState.overrun != nil && part.commands.scripts.isEmpty ? .overran : .unfit
+            throw runState.overrun != nil ? .overran : .unfit
         }
         if has(.lockFirstSlotOnly) { result.intent.slots = Array(result.intent.slots.prefix(1)) }
         result.conflict = keyLocks.conflict(of: view, isWrite: isWrite, replica)
+        if let conflict = result.conflict, keyLocks.isHeld(conflict, by: part.owner, replica) {
+            view.draft.isVoid = true
+            throw .unfit
+        }
         if !cold.hasMissed { noteLookups(of: result) }
         return result
     }
@@ -80,6 +92,8 @@ final class PartRunner: ReplicatorAccess {
         let view: ProcedureView = writeSets.begin(replica.log.position, in: anchor, of: replica)
         if isWrite { view.draft.idVersion = reservations.issueTicket(in: replica) } else { view.verifiesEntries = false }
         view.draft.spanShard()
+        // A vote leaves out such a value if only its TTL changes.
+        view.draft.patchBytesMin = Self.keptValueFactor * config.settings.patchBytesMin
         return view
     }
 
@@ -119,8 +133,10 @@ final class PartRunner: ReplicatorAccess {
 
     /// The general route gives the answer if one has changed.
     private func areUnchanged(_ watches: [WatchedKey]) -> Bool {
-        watches.isEmpty || executor.unmet(watches.map(\.expectation), watchedAt: watches.map(\.position)) == nil
-            || has(.ignoreWatchesOfParts)
+        guard let first = watches.first, !has(.ignoreWatchesOfParts) else { return true }
+        // All are of one database.
+        writeSets.view.advance(to: first.slot)
+        return executor.unmet(watches.map(\.expectation), watchedAt: watches.map(\.position)) == nil
     }
 
     /// False if a long command or a stored lock holds one of the slots.
@@ -132,8 +148,9 @@ final class PartRunner: ReplicatorAccess {
         draft.entries.compactMap { $0.database == nil || $0.kind == .unread ? nil : XXH3.hash($0.name) }
     }
 
-    private func hasRoom(_ replica: Replica) -> Bool {
-        clearance.takesData(replica) && !(memory.isAnyDatabaseFull && evictor.isFull(.zero))
+    private func hasRoom(for part: BundleStep.Part, _ replica: Replica) -> Bool {
+        var databases: [Database] { [.zero] + part.commands.homes.compactMap(Database.init(in:)) }
+        return clearance.takesData(replica) && !(memory.isAnyDatabaseFull && databases.contains(where: evictor.isFull))
             && executor.hasRoomForReplies(replica)
     }
 
@@ -158,16 +175,19 @@ final class PartRunner: ReplicatorAccess {
                 draft.events = []
             }
             if let pieces = result.withMessages { replies.append(pieces: pieces) } else { replies.append(reply: result.reply) }
-            if !item.command.isWrite {
+            if !item.command.isWrite, item.command.database != .zero {
+                slot.noteLookups(Int(result.lookups.all), misses: Int(result.lookups.misses), in: item.command.database)
+            } else if !item.command.isWrite {
                 (lookups, misses) = (lookups + UInt32(result.lookups.all), misses + UInt32(result.lookups.misses))
             }
             work += item.mustSucceed ? 1 : splitKeysPerCommand
             let readsClock: Bool = item.command.script != nil || work >= commandsPerClockRead * splitKeysPerCommand
             if readsClock { work = 0 }
-            return replies.bytes.count <= replyBytesMax && draft.changedBytes <= changedBytesMax
+            return replies.bytes.count <= replyBytesMax
+                && draft.changedBytes <= changedBytesMax
                 && !(readsClock && slot.isTurnLong)
         }
-        guard isWhole, part.needsRun else { return nil }
+        guard isWhole, part.needsRun, draft.packedBytes <= voteBytesMax else { return nil }
         if lookups > 0 { replies.append(ReadSummary(version: draft.version, lookups: lookups, misses: misses)) }
         var intent: Vote.Intent = Vote.Intent()
         for entry in draft.entries where entry.kind != .unread && intent.slots.last != entry.slot {
