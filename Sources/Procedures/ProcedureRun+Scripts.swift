@@ -23,10 +23,11 @@ extension ProcedureRun {
         reportedKeys?.formUnion(words.dropFirst(ScriptCommand.firstKey).prefix(keyCount).lazy.map { Array($0) })
         // Variables that cannot be restored must not see a guess. So a spare copy of the library first finds the keys that are needed.
         if library?.mayNotSaveVariables == true, view == nil || view is CrossSlotView {
-            let (published, denied): (Int, Int) = (reply.bytes.count, denials.count)
+            let (published, denied, reported): (Int, Int, Set<[UInt8]>?) = (reply.bytes.count, denials.count, reportedKeys)
             try run(text, words, kind, keyCount: keyCount, in: nil, from: start)
             guard !draft.isGuess, !share.isUsedUp, neededSlot == nil else { return }
             reply.truncate(to: published)
+            reportedKeys = reported
             denials.removeSubrange(denied...)
             draft.undo(to: start)
         }
@@ -56,6 +57,7 @@ extension ProcedureRun {
         library?.endCall(in: draft, isUndone: isUndone || share.isUsedUp || draft.isVoid || draft.isGuess)
         if isUndone {
             reply.truncate(to: published)
+            reportedKeys?.removeAll()
             view?.undo(to: start)
         }
         beginReply(version)

@@ -66,6 +66,9 @@ extension RedisConversation {
         // The key counts include the writes before it in a pipeline.
         case .node(.info) where writesEnd > answers.oldest:
             schedule(ClosureJob { conversation in conversation.end { _ = conversation.take(.info, command) } })
+        // NOLOOP would take an open write's log entry for the connection's alone.
+        case .node(.client) where writesEnd > answers.oldest && command.slice(1).means("tracking"):
+            schedule(ClosureJob { conversation in conversation.end { _ = conversation.take(.client, command) } })
         case .node(let kind): return take(kind, command)
         }
         return .taken

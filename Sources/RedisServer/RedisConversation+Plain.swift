@@ -29,7 +29,7 @@ extension RedisConversation {
         counts.all = ahead.hand(
             to: clients, fromRESP: reader, gets: session.levelOfPlain(isWrite: false),
             writes: session.levelOfPlain(isWrite: true), token: ClientToken(place: place, sequence: answers.tail).rawValue,
-            admit: { order.admit($0, behind: answers.sequences) }
+            admit: { admit($0) }
         ) { request, reception in
             if isFree {
                 if case .answered(let answer) = reception {

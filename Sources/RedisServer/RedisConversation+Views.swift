@@ -12,7 +12,7 @@ extension RedisConversation {
     static let scriptBytesMax: Int = 256 << 10
 
     /// Whether commands on keys may pass the session.
-    var takesInPlace: Bool { session.takesPlain && redis.takesPlain && seen == nil }
+    var takesInPlace: Bool { session.takesPlain && redis.takesPlain && seen == nil && session.consistency != .one }
 
     /// - Parameter mayList: false if they are not worth a list.
     /// - Returns: whether any command was taken up.
@@ -41,7 +41,7 @@ extension RedisConversation {
                 while reader.showWords(behind: size, add) {}
                 if triesList { return pipeline.beginList() || takeCommands(openMax: openMax, mayList: false) }
                 guard count > 0 else { return false }
-                count = order.admit(UnsafeBufferPointer(rebasing: requests[..<count]), behind: answers.sequences)
+                count = admit(UnsafeBufferPointer(rebasing: requests[..<count]))
                 return hand(UnsafeBufferPointer(rebasing: requests[..<count]), UnsafeBufferPointer(places), openMax: openMax)
             }
         }
@@ -60,7 +60,7 @@ extension RedisConversation {
             !info.isBareGetOrSet(argumentCount: arguments.count),
             let slot = info.evidentSlot(of: arguments, in: session.database) ?? anchor(of: arguments, info)
         else { return nil }
-        var flags: CommandView.Flags = session.version == .three ? .resp3 : []
+        var flags: CommandView.Flags = session.commandFlags
         var script: Script?
         if case .script = info.kind {
             // A script's commands are checked where it runs, by rules that travel only with a procedure.

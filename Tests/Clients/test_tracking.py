@@ -2,7 +2,10 @@
 import asyncio
 import contextlib
 import itertools
+import json
+import re
 import signal
+import socket
 import threading
 import time
 import unittest
@@ -67,6 +70,12 @@ class Client:
         if reply[0] == '-': raise redis.ResponseError(reply[1].decode())
         return reply[1]
 
+    def pipe(self, *lines):
+        self.send(*lines)
+        for _ in lines:
+            while (reply := self.read()) is None: pass
+            if reply[0] == '-': raise redis.ResponseError(reply[1].decode())
+
     def dropped_through(self, key):
         """The invalidations up to that of `key`."""
         while key not in self.dropped: self.read()
@@ -124,6 +133,61 @@ class Invalidations(Case):
                 for client, lines in (writer, before), (reader, read), (writer, write), (writer, 'SET @ again;SET @unread 1'):
                     for line in lines.replace('@', key).split(';'): client.ask(line)
             self.assert_drops(reader, writer, keys)
+
+    def test_reads_in_pipelines_are_invalidated(self):
+        """Each pipeline arrives whole, so it goes as plain commands, a list or a bundle."""
+        script = 'EVAL return(redis.call("get",KEYS[1].."+")) 1'
+        pipelines = ['GET @;GET @', 'HLEN @;INCR #;' * 5, 'MULTI;INCR #;HLEN @;EXEC;' * 2, 'STRLEN @;MGET @ @;EXISTS @', f'{script} @;' * 3]
+        for reader, writer in self.pairs('CLIENT TRACKING on'): self.check_pipelines(reader, writer, pipelines, script, '{tracked}')
+        for node in targets.sharded_ring().nodes:
+            self.check_pipelines(self.client(node.address, 0, 'CLIENT TRACKING on'), self.client(node.address, 0), pipelines, script, '')
+
+    def check_pipelines(self, reader, writer, pipelines, script, tag):
+        read = []
+
+        def name(kind):
+            key = (tag or f'{{{next(NUMBERS)}}}') + f'piped{next(NUMBERS)}'
+            if kind == '@': read.append(key)
+            return key
+        reader.ask(f'{script} {fresh()}')
+        for pipeline in pipelines:
+            first = len(read)
+            reader.pipe(*re.sub('[@#]', lambda match: name(match[0]), pipeline).strip(';').split(';'))
+            if script in pipeline: read += [key + '+' for key in read[first:]]
+        for key in read: writer.ask(f'SET {key} 1')
+        until(lambda: reader.ask('PING') and set(read) <= set(reader.dropped), 10, 'every read is invalidated')
+        self.assertCountEqual(reader.dropped, read)
+
+    def test_pipelined_writes_of_a_tracking_connection_share_log_entries(self):
+        def version(node, key):
+            with socket.create_connection(node.address, 20) as link, link.makefile() as lines:
+                link.sendall(json.dumps({'type': 'GET', 'key': key}).encode())
+                return json.loads(lines.readline())['version']
+        for node, options in itertools.product(targets.ring().nodes, ('', 'NOLOOP', 'OPTOUT')):
+            client = self.client(node.address, 0, f'CLIENT TRACKING on {options}')
+            for write in 'SET @ 1', 'INCR @':
+                keys = [fresh() for _ in range(64)]
+                client.pipe(*(write.replace('@', key) for key in keys))
+                self.assertLessEqual(len({version(node, key) for key in keys}), 8, (options, write))
+
+    def test_noloop_keeps_tracking_a_key_that_is_read_behind_an_own_write(self):
+        for reader, writer in self.pairs('CLIENT TRACKING on NOLOOP'):
+            string, fields = fresh(), fresh()
+            reader.pipe(f'SET {string} 1', f'GET {string}')
+            reader.pipe(f'HSET {fields} f 1', f'HGET {fields} f')
+            self.assert_drops(reader, writer, [])
+            writer.ask(f'DEL {string} {fields}')
+            self.assert_drops(reader, writer, [string, fields])
+
+    def test_noloop_that_is_turned_on_behind_an_open_write_hides_no_other_write(self):
+        for node in targets.ring().nodes:
+            key = fresh()
+            reader, writer = self.client(node.address, 0, 'CLIENT TRACKING on', f'GET {key}'), self.client(node.address, 0)
+            # Both arrive in one turn, and so share a log entry.
+            with stopped(node):
+                reader.send(f'SET {fresh()} 1', 'CLIENT TRACKING on NOLOOP')
+                writer.send(f'SET {key} 1')
+            self.assertIn(key, reader.dropped_through(key))
 
     def test_expiry_and_flushes_invalidate(self):
         for reader, writer in self.pairs('CLIENT TRACKING on'):

@@ -168,6 +168,14 @@ class BesideRedis(unittest.TestCase):
     def test_waiters_are_served_in_the_same_order_and_by_the_same_writes(self):
         for story in STORIES: self.tell(*story)
 
+    def test_a_pipeline_of_pops_goes_on_behind_the_one_that_waits(self):
+        def play(scene):
+            scene.run('RPUSH a 1 2 3; ZADD b 1 x')
+            pipeline = 'BLPOP a 0; BZPOPMIN b 0; BLMOVE a c LEFT LEFT 0; BRPOP a 0; BLPOP a 0; LLEN a; BLPOP a 0; LLEN a'
+            waiter = scene.waiter(pipeline)
+            return scene.run('RPUSH a 4 5 6') + [waiter.reply() for _ in commands(pipeline)]
+        self.compare('pipelined pops', play)
+
     def test_other_keys_of_a_waiter_wait_for_it(self):
         if os.environ.get('TORC_SHARDING') == 'always': self.database = DATABASE
         for story in OTHER_KEYS: self.tell(*story)

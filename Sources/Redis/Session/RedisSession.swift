@@ -57,7 +57,7 @@ package struct RedisSession: ~Copyable {
 
     /// What the connection is called by others.
     package let id: Int64
-    package internal(set) var version = RESPVersion.two
+    package internal(set) var version = RESPVersion.two { didSet { updateCommandFlags() } }
     package var name: [UInt8] = []
     package var library: [UInt8] = []
     package var libraryVersion: [UInt8] = []
@@ -67,7 +67,7 @@ package struct RedisSession: ~Copyable {
     package internal(set) var database = Database.zero
     /// The ring's layout. Database 0 changes its form only while the node is in no ring, when nothing is queued or watched.
     package var layout: DatabaseLayout = .sharded { didSet { database = layout.resolve(database) } }
-    package var consistency = Consistency.quorum { didSet { updateTakesPlain() } }
+    package var consistency = Consistency.quorum
     package internal(set) var isReadOnly = false
     /// Set by CLIENT PIPELINE-ORDER; nil follows the ring.
     package var pipelineOrder: PipelineOrder?
@@ -95,7 +95,14 @@ package struct RedisSession: ~Copyable {
     package internal(set) var muting = Muting.none { didSet { updateTakesPlain() } }
     package var listening: Listening = [] { didSet { updateTakesPlain() } }
     /// Nil unless CLIENT TRACKING is on.
-    package var tracking: TrackingMode? { didSet { updateTakesPlain() } }
+    package var tracking: TrackingMode? {
+        didSet {
+            updateTakesPlain()
+            updateCommandFlags()
+        }
+    }
+    /// What the connection's state says about each of its commands.
+    package private(set) var commandFlags: CommandView.Flags = []
     package internal(set) var watched: [Watched] = []
 
     package init(id: Int64) { self.id = id }
@@ -120,8 +127,13 @@ package struct RedisSession: ~Copyable {
         takesPlain = queue == nil && isUndisturbed
     }
 
+    private mutating func updateCommandFlags() {
+        commandFlags = CommandView.Flags(version, reportsReads: tracking?.tracksReads == true)
+    }
+
+    /// Only `take` uses up CLIENT CACHING.
     private var isUndisturbed: Bool {
-        muting == .none && listening.isEmpty && !isShedding && !isTrackingCommands
+        muting == .none && listening.isEmpty && !isShedding && tracking?.isCachingSet != true
     }
 
     /// Whether commands on keys are simply queued.

@@ -1,10 +1,8 @@
 import TorcRequests
 
 extension RedisSession {
-    /// Whether every command has to go through `take`: to be tracked, to be sent to the leader, or to get a log entry of its own.
-    var isTrackingCommands: Bool {
-        tracking.map { $0.tracksReads || $0.isCachingSet || $0.ignoresOwnWrites || consistency == .one } ?? false
-    }
+    /// True with NOLOOP. The connection then knows its own writes by their versions, so they share no log entry with other clients'.
+    package var commitsAlone: Bool { tracking?.ignoresOwnWrites == true }
 
     /// Uses up CLIENT CACHING as Redis does: it outlasts other CLIENT commands, and holds for a whole transaction.
     /// - Parameter step: what `take` has just made of `command`.
@@ -22,10 +20,20 @@ extension RedisSession {
 }
 
 extension CommandInfo {
-    fileprivate func keysRead(by command: RESPCommand) -> [[UInt8]] {
+    private var hasKeysToTrack: Bool {
         switch kind {
-        case .data where !isWrite, .script: keys(of: command)
-        case .data, .session, .node: []
+        case .data: !isWrite
+        case .script: true
+        case .session, .node: false
         }
+    }
+
+    fileprivate func keysRead(by command: RESPCommand) -> [[UInt8]] { hasKeysToTrack ? keys(of: command) : [] }
+
+    /// Appends the keys to track for a command in the read buffer.
+    package func appendKeysRead(by arguments: CommandBundle.Arguments, to keys: inout [[UInt8]]) {
+        guard hasKeysToTrack else { return }
+        guard !hasOneKey else { return keys.append(Array(arguments[1])) }
+        keys += self.keys(of: RESPCommand(count: arguments.count) { arguments[$0] })
     }
 }

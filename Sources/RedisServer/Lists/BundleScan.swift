@@ -16,6 +16,8 @@ struct BundleScan {
     /// The index in the command table of everything that was read.
     private(set) var places: [Int] = []
     private(set) var size: Int = 0
+    /// Empty unless the connection's reads are tracked.
+    private(set) var keysToTrack: [[UInt8]] = []
     /// The commands outside of transactions, and the transactions.
     private(set) var unitCount: Int = 0
     /// Where the MULTI that has no EXEC yet began.
@@ -25,7 +27,10 @@ struct BundleScan {
 
     /// Nil if the input is better taken up in the usual way.
     init?(of conversation: RedisConversation, unitsMax: Int) {
-        (self.conversation, shards) = (conversation, conversation.redis.ring?.shard(of:))
+        // A client that skips its own invalidations has to learn every slot that it has changed.
+        (self.conversation, shards) = (
+            conversation, conversation.session.commitsAlone ? nil : conversation.redis.ring?.shard(of:)
+        )
         places.reserveCapacity(16)
         while unitCount < unitsMax, size < Self.bytesMax, bundle.slots.count < Self.commandsMax,
             isWorthwhile || unitCount < Self.sameSlotMax, conversation.reader.showArguments(behind: size, { add($0, $1) })
@@ -53,9 +58,9 @@ struct BundleScan {
             transactions.append(block.firstReply..<bundle.replyCount)
             open = nil
         default:
-            let (script, version): (Script?, RESPVersion) = (script(of: arguments, info), conversation.session.version)
-            let flags: CommandView.Flags = CommandView.Flags(version, reportsReads: false)
+            let (script, flags): (Script?, CommandView.Flags) = (script(of: arguments, info), conversation.session.commandFlags)
             guard bundle.append(arguments, resp: resp, info, script, in: .zero, flags, shards: shards) else { return false }
+            if flags.contains(.reportsReads) { info.appendKeysRead(by: arguments, to: &keysToTrack) }
         }
         if open == nil { unitCount += 1 }
         places.append(info.place)
@@ -65,7 +70,7 @@ struct BundleScan {
 
     /// A script's commands are checked where it runs, by an ACL that travels only with a procedure.
     private func script(of arguments: CommandBundle.Arguments, _ info: CommandInfo) -> Script? {
-        guard case .script = info.kind, conversation.session.rights == nil else { return nil }
+        guard case .script = info.kind, conversation.session.rights == nil, !conversation.session.commitsAlone else { return nil }
         return conversation.provenScript(named: arguments[1], info)
     }
 

@@ -23,11 +23,14 @@ struct ListScan {
 
     /// - Parameter kind: `pipeline` or `transaction`.
     init(_ kind: CommandView.Flags, of conversation: RedisConversation) {
-        (self.conversation, flags) = (conversation, conversation.session.version == .three ? [kind, .resp3] : kind)
+        (self.conversation, flags) = (conversation, kind.union(conversation.session.commandFlags))
     }
 
-    /// False if its scripts need a `Procedure`, which can carry several of them and the client's ACL.
-    var mayBeBorrowed: Bool { scripts.allSatisfy { $0 === scripts[0] && conversation.session.rights == nil } }
+    /// False if it needs a `Procedure`, which can carry several scripts and the client's ACL, and has a log entry to itself.
+    var mayBeBorrowed: Bool {
+        scripts.allSatisfy { $0 === scripts[0] && conversation.session.rights == nil }
+            && !(flags.contains(.writes) && conversation.session.commitsAlone)
+    }
 
     /// Nil if it has no command.
     var request: RequestView? {
@@ -46,14 +49,16 @@ struct ListScan {
         return conversation.mayHandOver(push, in: slot, behind: earlier)
     }
 
-    /// - Returns: false if the command may block, may leave the list's slot, or needs the session. Nothing is added then.
+    /// - Returns: false if the command may leave the list's slot, or needs the session. Nothing is added then. A pipeline takes blocking
+    ///   commands, since its leader stops before one that finds nothing.
     @inline(__always)
     mutating func add(_ arguments: CommandBundle.Arguments, _ resp: UnsafeRawBufferPointer, _ info: CommandInfo) -> Bool {
-        guard info.isForLists, !info.hasHiddenKeys, info.accepts(count: arguments.count), !info.mayWait(with: arguments),
+        guard info.isForLists, !info.hasHiddenKeys, info.accepts(count: arguments.count),
+            flags.contains(.pipeline) || !info.mayWait(with: arguments),
             let own = slot(of: arguments, info), own == slot ?? own, conversation.isAllowed(arguments, info)
         else { return false }
         // The values that were read before a write would be logged with its reply.
-        if info.isWrite, isOnStrings, size > 0, flags.subtracting(.resp3) == .pipeline { return false }
+        if info.isWrite, isOnStrings, size > 0, flags.intersection([.pipeline, .writes]) == .pipeline { return false }
         var script: Script?
         if !info.kind.isData {
             script = conversation.provenScript(named: arguments[1], info)

@@ -68,10 +68,7 @@ final class PipelineJob: RedisJob {
         }
         withUnsafePointer(to: request) { pointer in
             let requests: UnsafeBufferPointer<RequestView> = UnsafeBufferPointer(start: pointer, count: 1)
-            guard scan.mayHandOver(behind: []), conversation.order.admit(requests, behind: conversation.answers.sequences) > 0
-            else {
-                return conversation.schedule(Barrier())
-            }
+            guard scan.mayHandOver(behind: []), conversation.admit(requests) > 0 else { return conversation.schedule(Barrier()) }
             begin(.list(request.slot, places: scan.places, ends: ends), runsScript: !scan.scripts.isEmpty) { token in
                 submit(requests, of: scan, token: token)
             }
@@ -83,7 +80,8 @@ final class PipelineJob: RedisJob {
     private func isWorthwhile(_ scan: ListScan) -> Bool {
         let (isLong, isAll): (Bool, Bool) = (scan.places.count >= Self.countMin, scan.size == conversation.reader.pendingBytes)
         let wouldWait: Bool = conversation.isResuming || conversation.isStrict && !scan.scripts.isEmpty
-        return scan.places.count > 1 && (wouldWait || (scan.isOnStrings ? isLong && isAll : isLong || isAll))
+        let sharesNothingElse: Bool = conversation.session.commitsAlone && scan.request?.isWrite == true
+        return scan.places.count > 1 && (wouldWait || sharesNothingElse || (scan.isOnStrings ? isLong && isAll : isLong || isAll))
     }
 
     private func submit(_ requests: UnsafeBufferPointer<RequestView>, of scan: ListScan, token: ClientToken) {
@@ -109,8 +107,10 @@ final class PipelineJob: RedisJob {
             let scan = BundleScan(of: conversation, unitsMax: unitsMax)
         else { return false }
         conversation.order.onBundleSent()
+        if let tracker = conversation.tracker { conversation.redis.tracking.willSend(reading: scan.keysToTrack, for: tracker) }
+        let mayShare: Bool = conversation.order.isBundlingWell && !conversation.session.commitsAlone
         begin(.bundle(scan), runsScript: !scan.bundle.commands.scripts.isEmpty) { token in
-            conversation.clients.submit(scan.bundle, mayShare: conversation.order.isBundlingWell, token: token.rawValue)
+            conversation.clients.submit(scan.bundle, mayShare: mayShare, token: token.rawValue)
         }
         return true
     }

@@ -52,7 +52,7 @@ struct TransactionReader {
     // MARK: Whole transactions
 
     private func sendBlocks(openMax: Int) -> Bool {
-        guard conversation.takesInPlace, conversation.session.watched.isEmpty, conversation.tracker == nil else { return false }
+        guard conversation.takesInPlace, conversation.session.watched.isEmpty else { return false }
         var (blocks, size): ([Block], Int) = ([], 0)
         while blocks.count < LookAhead.countMax, let block = block(at: size) {
             // A write waits for the reads before it.
@@ -106,7 +106,7 @@ struct TransactionReader {
     /// - Returns: how many of them were sent.
     private func submit(_ blocks: [Block], openMax: Int) -> Int {
         blocks.map(\.request).withUnsafeBufferPointer { requests in
-            let count: Int = conversation.order.admit(requests, behind: conversation.answers.sequences)
+            let count: Int = conversation.admit(requests)
             guard count > 0 else { return 0 }
             let token: UInt64 = ClientToken(place: conversation.place, sequence: conversation.answers.tail).rawValue
             var index: Int = 0

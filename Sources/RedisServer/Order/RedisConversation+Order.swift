@@ -47,6 +47,12 @@ extension RedisConversation {
         return mustWait
     }
 
+    /// Says how many of the requests in the read buffer may be sent now. They count as open from here on.
+    @inline(__always)
+    func admit(_ requests: UnsafeBufferPointer<RequestView>) -> Int {
+        if let tracker { admit(requests, for: tracker) } else { order.admit(requests, behind: answers.sequences) }
+    }
+
     func admits(_ command: RESPCommand) -> Bool {
         guard !answers.isEmpty else { return true }
         var isAdmitted: Bool = true

@@ -130,7 +130,7 @@ extension RedisConversation {
         let sequence = answers.append(.procedure(prepared, slot, isMuted: session.muting != .none))
         let mayBeUndone: Bool = prepared.call.usesOnlyStrings && prepared.call.database == .zero && prepared.procedure.isWrite
         var procedure: Procedure = prepared.procedure
-        procedure.commitsAlone = session.tracking?.ignoresOwnWrites == true
+        procedure.commitsAlone = session.commitsAlone
         procedure.reportsReads = tracker?.tracksReads == true && !procedure.scripts.isEmpty
         submit(.procedure(procedure), [], slot, mayBeUndone ? session.consistency : levelOfLeader, sequence)
     }

@@ -38,7 +38,7 @@ final class SentCommand: RedisJob {
         let sequence: UInt64 = conversation.answers.append(.sent(self))
         if !procedure.scripts.isEmpty { procedure.rights = conversation.session.rights?.bytesWithUser }
         if procedure.spansSlots { conversation.seen?.seeUnknown() }
-        procedure.commitsAlone = conversation.session.tracking?.ignoresOwnWrites == true
+        procedure.commitsAlone = conversation.session.commitsAlone
         procedure.reportsReads = conversation.tracker?.tracksReads == true && !procedure.scripts.isEmpty
         if info.mayWait { blockedFrom = clients.loop.turnTime + Self.firstTryMillisecondsMax }
         token = ClientToken(place: conversation.place, sequence: sequence).rawValue

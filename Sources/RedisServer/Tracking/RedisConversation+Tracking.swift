@@ -35,14 +35,31 @@ extension RedisConversation {
     @inline(never)
     func track(_ step: RedisSession.Step, of command: RESPCommand, for tracker: Tracker) {
         guard session.tracking != nil else { return endTracking() }
-        tracker.noticeEndOfJob()
         tracker.tracksReads = session.tracking?.tracksReads == true
-        if answers.isEmpty { tracker.changesSeen = tracking.recentChanges.count }
-        let keys: [[UInt8]] = session.keysToTrack(for: step, of: command)
-        // Room is made first, since an invalidation from here leaves before the reply to this command.
-        tracking.makeRoom(for: keys.count)
-        for key in keys { tracking.track(key, for: tracker) }
-        if tracking.isOverLimit { clients.hasRedisWork = true }
+        tracking.willSend(reading: session.keysToTrack(for: step, of: command), for: tracker)
+    }
+
+    /// Says how many of the requests in the read buffer may be sent now, and tracks the keys that those read.
+    @inline(never)
+    func admit(_ requests: UnsafeBufferPointer<RequestView>, for tracker: Tracker) -> Int {
+        // `PipelineJob` sends a list that must commit alone as a procedure.
+        let firstAlone: Int? = session.commitsAlone ? requests.firstIndex { $0.isWrite && !$0.isPipeline } : nil
+        guard case let end = firstAlone ?? requests.count, end > 0 else { return 0 }
+        let count: Int = order.admit(UnsafeBufferPointer(rebasing: requests[..<end]), behind: answers.sequences)
+        var keys: [[UInt8]] = []
+        for request in requests[..<count] where session.commandFlags.contains(.reportsReads) {
+            switch request.kind {
+            case .get: keys.append(session.database.key(of: Array(request.key)))
+            case .command(let list):
+                _ = list.forEachCommand { arguments in
+                    CommandTable.find(arguments[0])?.appendKeysRead(by: arguments, to: &keys)
+                    return true
+                }
+            case .set, .other: break
+            }
+        }
+        tracking.willSend(reading: keys, for: tracker)
+        return count
     }
 
     // MARK: Messages

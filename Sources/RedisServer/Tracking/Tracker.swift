@@ -22,7 +22,7 @@ final class Tracker {
     var isConfirmed: Bool = false
     /// Whether a key was tracked since the client was last told to drop everything.
     var mayHaveKeys: Bool = false
-    /// Whether the reads of the latest command are tracked.
+    /// Whether the reads of the latest command that has passed the session are tracked.
     var tracksReads: Bool = false
     /// `RecentChanges.count` before the oldest open command was sent.
     var changesSeen: UInt64 = 0
@@ -31,8 +31,8 @@ final class Tracker {
     var isDue: Bool = false
     /// Each with the sequence after that of the last reply that it waits for.
     private var waiting: Deque<(invalidation: Invalidation, repliesEnd: UInt64)> = Deque()
-    /// Later ones, which came during a job. Its reply has no sequence yet.
-    private var behindJob: [Invalidation] = []
+    /// Later ones. They may have come during a job or a batch of commands, whose replies had no sequences yet.
+    private var unplaced: [Invalidation] = []
     private var waitingKeys: Int = 0
     private var ownWrites: (newer: Set<KeyChange.Write>, older: Set<KeyChange.Write>) = ([], [])
     /// The log entry in the latest cross-slot outcome. It may hold other clients' changes, so `noteOwnWrite` skips it.
@@ -42,8 +42,8 @@ final class Tracker {
         (self.number, self.conversation) = (number, conversation)
     }
 
-    var hasWaiting: Bool { !waiting.isEmpty || !behindJob.isEmpty }
-    private var ignoresOwnWrites: Bool { conversation.session.tracking?.ignoresOwnWrites == true }
+    var hasWaiting: Bool { !waiting.isEmpty || !unplaced.isEmpty }
+    private var ignoresOwnWrites: Bool { conversation.session.commitsAlone }
     private var isInJob: Bool { conversation.job != nil || conversation.nextJob != nil }
 
     @inline(never)
@@ -69,26 +69,25 @@ final class Tracker {
         waitingKeys += invalidation.size
         guard waitingKeys <= Self.waitingKeysMax else {
             waiting = Deque()
-            (behindJob, waitingKeys) = ([], 0)
+            (unplaced, waitingKeys) = ([], 0)
             return add(.gap)
         }
-        behindJob.append(invalidation)
-        noticeEndOfJob()
+        unplaced.append(invalidation)
     }
 
-    /// Called before each command that goes through the session, so that one job behind another delays nothing.
-    func noticeEndOfJob() { if !isInJob { stopWaitingForJob() } }
+    /// Called before further commands are sent, so that those delay nothing.
+    func placeInvalidations() { if !isInJob { placeBehindOpenReplies() } }
 
-    private func stopWaitingForJob() {
-        for invalidation in behindJob { waiting.append((invalidation, conversation.answers.tail)) }
-        behindJob.removeAll(keepingCapacity: true)
+    private func placeBehindOpenReplies() {
+        for invalidation in unplaced { waiting.append((invalidation, conversation.answers.tail)) }
+        unplaced.removeAll(keepingCapacity: true)
     }
 
     /// Sends the invalidations whose time has come.
     func deliver() {
         // A blocking command may wait for ever, and nobody caches its reply.
         let isOnlyBlocked: Bool = conversation.answers.count <= 1 && conversation.isWaiting
-        if isOnlyBlocked || !isInJob { stopWaitingForJob() }
+        if isOnlyBlocked || !isInJob { placeBehindOpenReplies() }
         var due: [Invalidation] = []
         while let first = waiting.first, isOnlyBlocked || first.repliesEnd <= conversation.answers.oldest {
             _ = waiting.popFirst()
@@ -101,6 +100,12 @@ final class Tracker {
             if !others.isEmpty { due.append(.keys(others)) }
         }
         if !due.isEmpty { send(due) }
+    }
+
+    /// Whether NOLOOP may hide that write. An open write of the connection has no version yet.
+    func mayIgnore(_ write: KeyChange.Write) -> Bool {
+        ignoresOwnWrites
+            && (isOwn(write) || conversation.writesEnd > conversation.answers.oldest || conversation.job is PipelineJob)
     }
 
     private func isOwn(_ write: KeyChange.Write) -> Bool { ownWrites.newer.contains(write) || ownWrites.older.contains(write) }

@@ -7,7 +7,7 @@ import TorcRequests
 
 /// Finds the clients of this node that an invalidation of the `ChangeFeed` is for (docs/design/channels.md#tracking).
 ///
-/// Invariant: a key is tracked from before its read is sent, and leaves the table only with an invalidation for each of its readers.
+/// Invariant: a key is tracked from before its read is sent, and leaves the table only with an invalidation that each of its readers hears.
 final class Tracking {
     private static let bytesMax: Int = 256 << 20
     /// The most keys that are evicted, or taken from a retired table, in one turn.
@@ -63,7 +63,17 @@ final class Tracking {
         for prefix in prefixes { broadcasts[prefix, default: []].insert(tracker.number) }
     }
 
-    func track(_ key: [UInt8], for tracker: Tracker) {
+    /// Call this before any commands of the tracker's connection are sent.
+    func willSend(reading newKeys: [[UInt8]], for tracker: Tracker) {
+        // Room is made first, since an invalidation from here leaves before the replies to these commands.
+        makeRoom(for: newKeys.count)
+        tracker.placeInvalidations()
+        if tracker.conversation.answers.isEmpty { tracker.changesSeen = recentChanges.count }
+        for key in newKeys { track(key, for: tracker) }
+        if isOverLimit { clients?.hasRedisWork = true }
+    }
+
+    private func track(_ key: [UInt8], for tracker: Tracker) {
         // A longer key cannot be written.
         guard key.count <= Limits.keyBytesMax else { return }
         tracker.mayHaveKeys = true
@@ -88,7 +98,12 @@ final class Tracking {
     private func take(_ invalidation: Invalidation) {
         recentChanges.note(invalidation)
         guard case .keys(let changes) = invalidation else { return dropEverything(invalidation) }
-        for change in changes where keys.count > 0 { post([change], to: keys.remove(change.key)) }
+        for change in changes where keys.count > 0 {
+            let readers: [TrackedKeys.Reader] = keys.remove(change.key)
+            post([change], to: readers)
+            // A reader that will not hear of the change may have read the key again behind it.
+            for reader in readers where trackers[reader]?.mayIgnore(change.write) == true { keys.add(reader, of: change.key) }
+        }
         for (prefix, readers) in broadcasts {
             post(prefix.isEmpty ? changes : changes.filter { $0.key.starts(with: prefix) }, to: readers)
         }
@@ -128,7 +143,7 @@ final class Tracking {
 
     /// Evicts keys as Redis does, by invalidating them though they have not changed.
     /// - Parameter count: how many keys are about to be added.
-    func makeRoom(for count: Int) {
+    private func makeRoom(for count: Int) {
         drainRetiredTables(rows: count)
         for _ in 0..<count {
             guard isOverLimit, let row = keys.removeRandomRow(using: &random) else { return }

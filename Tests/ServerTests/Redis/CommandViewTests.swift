@@ -51,7 +51,9 @@ final class CommandViewTests: RedisTestCase {
     }
 
     func test_commandsOfOneSlot_shareAProcedure_onlyWhereThatPays() throws {
-        for (line, count, submissions) in [("LPUSH l x", 3, 1), ("LPUSH l x", 16, 1), ("INCR n", 3, 3), ("INCR n", 16, 1)] {
+        for (line, count, submissions) in [
+            ("LPUSH l x", 3, 1), ("LPUSH l x", 16, 1), ("INCR n", 3, 3), ("INCR n", 16, 1), ("BLPOP l 0", 3, 1),
+        ] {
             let client = try connect()
             XCTAssertEqual(reply(to: "SELECT 1", from: client), "+OK")
             client.send(String(repeating: array(line), count: count))
