@@ -151,8 +151,7 @@ package final class CrossSlotRun {
         return .ready(
             Plan(
                 answers: answers, effects: effects, events: view.draft.events ?? [], eventEnds: view.eventEnds, cut: fetched.cut,
-                readSlots: view.readSlots,
-                hotPages: splitter.hotPages))
+                readSlots: view.readSlots, hotPages: splitter.hotPages))
     }
 
     /// A procedure with a broken WATCH has not begun, so the others can go on without it.

@@ -102,9 +102,6 @@ package final class CommandInfo: Sendable {
         if case .script(let kind) = kind { !kind.isReadOnly && script?.isReadOnly == false } else { isWrite }
     }
 
-    /// True for XINFO and the like, whose key follows a subcommand.
-    var isContainerOnKeys: Bool { isContainer && kind.isData }
-
     /// With half a pair, keys cannot be told from values.
     func checkPairs(of command: RESPCommand) throws(RedisFault) {
         guard keyStep == 1 || command.count % 2 == 1 else { throw .arity(name) }

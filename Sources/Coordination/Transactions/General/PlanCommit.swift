@@ -42,8 +42,7 @@ final class PlanCommit {
     /// - Parameter division: the transaction of whose rest this is the plan.
     init(
         _ plan: CrossSlotRun.Plan, dividedAs division: DividedTransaction?, of requests: [CrossSlotRequest],
-        under locks: HeldLocks,
-        as id: TransactionID, at coordinator: Coordinator
+        under locks: HeldLocks, as id: TransactionID, at coordinator: Coordinator
     ) {
         (self.coordinator, self.locks, request, self.id, self.division) = (coordinator, locks, requests[0], id, division)
         (preconditions, changedSlots, cut) = (StepSender(coordinator), plan.effects.keys.sorted(), plan.cut)

@@ -49,8 +49,8 @@ package final class LongParts: ReplicatorAccess {
 
     init(
         _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ runState: RunState,
-        _ blockedClients: BlockedClients,
-        _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets, _ partRunner: PartRunner
+        _ blockedClients: BlockedClients, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets,
+        _ partRunner: PartRunner
     ) {
         (self.replicator, self.config, self.runState, self.blockedClients) = (replicator, config, runState, blockedClients)
         (self.lockTable, self.reservations, self.keyLocks) = (lockTable, reservations, keyLocks)

@@ -50,9 +50,8 @@ final class PartRunner: ReplicatorAccess {
 
     init(
         _ replicator: Replicator, _ config: ServingConfiguration, _ lockTable: LockTable, _ keyspace: Keyspace,
-        _ runState: RunState, _ cold: ColdReads, _ clearance: Clearance,
-        _ evictor: Evictor, _ memory: MemoryLimits, _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets,
-        _ executor: Executor
+        _ runState: RunState, _ cold: ColdReads, _ clearance: Clearance, _ evictor: Evictor, _ memory: MemoryLimits,
+        _ reservations: Reservations, _ keyLocks: KeyLocks, _ writeSets: WriteSets, _ executor: Executor
     ) {
         (self.replicator, self.config, self.lockTable, self.runState, self.cold) = (replicator, config, lockTable, runState, cold)
         (self.clearance, self.evictor, self.memory, self.reservations) = (clearance, evictor, memory, reservations)
@@ -183,8 +182,7 @@ final class PartRunner: ReplicatorAccess {
             work += item.mustSucceed ? 1 : splitKeysPerCommand
             let readsClock: Bool = item.command.script != nil || work >= commandsPerClockRead * splitKeysPerCommand
             if readsClock { work = 0 }
-            return replies.bytes.count <= replyBytesMax
-                && draft.changedBytes <= changedBytesMax
+            return replies.bytes.count <= replyBytesMax && draft.changedBytes <= changedBytesMax
                 && !(readsClock && slot.isTurnLong)
         }
         guard isWhole, part.needsRun, draft.packedBytes <= voteBytesMax else { return nil }
