@@ -66,9 +66,12 @@ extension Admission {
         }
     }
 
+    /// A resent part must not wait for the keys that its first copy has taken.
     private func blocksRun(of part: BundleStep.Part, awaited: Claim?, _ replica: Replica) -> Bool {
         slotLocks.isAnyFreed || runState.isTurnLong() || lockDrain.isUnderWay(in: replica)
             || keyLocks.yieldsToSpan(part.owner, replica)
-            || awaited.map { !keyLocks.wound(holdersOf: $0, for: part.owner, replica) } == true
+            || awaited.map {
+                !keyLocks.isHeld($0, by: part.owner, replica) && !keyLocks.wound(holdersOf: $0, for: part.owner, replica)
+            } == true
     }
 }

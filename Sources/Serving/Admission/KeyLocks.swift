@@ -44,7 +44,7 @@ final class KeyLocks: ReplicatorAccess {
         return !yields && !yieldsToSpan(owner, replica) && conflict.map { wound(holdersOf: $0, for: owner, replica) } != false
     }
 
-    /// True if the other half of a `DividedTransaction` has one of these keys.
+    /// True if the transaction has one of these keys already: for its other half if it is divided, or for a part that was resent.
     func isHeld(_ claim: Claim, by owner: TransactionID, _ replica: Replica) -> Bool {
         holders(against: claim, replica).contains { $0.owner == owner }
     }

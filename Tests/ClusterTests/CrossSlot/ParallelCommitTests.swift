@@ -62,6 +62,20 @@ final class ParallelCommitTests: XCTestCase {
 
     override func setUp() { XCTAssertNotEqual(anchors[0], anchors[1]) }
 
+    func test_run_thatIsSentTwice_doesNotWaitForItself() {
+        let (key, anchor) = (keys[0], anchors[0])
+        XCTAssertNotNil(RunAnswer(ask(.run(part("incr \(key)", on: key), isShared: false), of: key) ?? .notFound))
+        let step = BundleStep.run(part("incr \(key)", on: key, number: 2), isShared: false)
+        var answerCount = 0
+        ring.nodes.turn(ring.followers[0]) { node in
+            for _ in 0..<2 { node.coordinator.ask(.crossSlot(.bundle(step)), of: [], in: anchor) { _ in answerCount += 1 } }
+        }
+        ring.nodes.run(for: .milliseconds(100))
+        XCTAssertEqual(answerCount, 0)
+        _ = ask(.release(attempt), of: key)
+        XCTAssertTrue(ring.nodes.run(until: { answerCount == 2 }, within: .milliseconds(200)))
+    }
+
     func test_transaction_isAnsweredWhileItsVotesAreStillPrepared() {
         XCTAssertEqual(run("mset {db1}a 0 {db2}b 0"), "+OK")
         XCTAssertTrue(areVotesGone)
