@@ -179,7 +179,7 @@ package final class Replicator {
         bootstrap = Bootstrap(link, loading, feedTail, integrity, epochs, adopter)
         reporter = StatusReporter(
             link, fitness, capacity, fullMember, integrity, supplier, surplusCopies, copier, repairer, suspicions, budget,
-            mergeRules, forced, reconfigurer, merger)
+            mergeRules, forced, reconfigurer, merger, bootstrap)
         census.ringSlotCount = settings.slotCount
         census.countsBelowZero = settings.has(.countBelowZero)
         if isPersistent { census.tallies.unsaved = ChangedSlots() }

@@ -137,7 +137,7 @@ class UnderFaults(Base):
         self.assertIn("would split", torc(first, "PLAN", "-join", "another")[1])
         self.bank.await_progress()
         self.ring.add().await_ready()
-        self.await_shards(12)
+        self.await_shards(4)
         self.assertNotIn("would split", torc(first, "PLAN", "-join", "another")[1])
         self.assertEqual(self.bank.errors, [[], [], []])
 
@@ -173,7 +173,7 @@ class Growing(Base):
 
     def test_commands_on_whole_databases_after_a_split(self) -> None:
         self.ring.add().await_ready()
-        self.await_shards(12)
+        self.await_shards(4)
         other = self.enterContext(redis.Redis(*self.ring.nodes[3].address, db=1, decode_responses=True))
         self.client.rpush("list", *("x" * 1_000 for _ in range(3_000)))
         self.assertEqual([self.client.move("list", 1), other.llen("list")], [True, 3_000])

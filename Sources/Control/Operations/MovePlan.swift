@@ -97,8 +97,8 @@ package struct MovePlan: Equatable, Sendable {
             add(size, to: Route(from: from, to: to))
             guard let to else { continue }
             received[to, default: 0] += 1
-            // A learner asks the leader first (`Copier.nextSource`).
-            supplied[present[0].node, default: 0] &+= size.bytes
+            // The first learner asks the leader, and the next one the next member (`Copier.nextSource`).
+            supplied[present[index % present.count].node, default: 0] &+= size.bytes
         }
     }
 

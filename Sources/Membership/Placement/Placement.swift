@@ -1,9 +1,7 @@
-/// Gives the slots their nodes: consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam:
-/// Consistent Hashing with Bounded Loads, SODA 2018), for several distinct nodes a slot.
+/// Gives the slots their nodes (docs/design/handover.md#placement).
 ///
-/// All leaders are assigned first, in slot order, then all second replicas, and so on. So followers never displace a leader.
-/// Filling slot by slot would relax more rules and move more leaders (7 nodes in 5 zones: 1.18 times the minimum instead of
-/// 0.98). Replicas that find no node are placed last (`Placement+Leftovers`).
+/// A slot's leader is chosen by consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam: Consistent Hashing with Bounded
+/// Loads, SODA 2018). Its followers depend on that leader (`FollowerChoice`).
 struct Placement {
     /// An active node, identified by its index.
     struct Node {
@@ -12,99 +10,46 @@ struct Placement {
         let zone: Int
     }
 
-    /// The constraints of a walk. Nodes are always distinct.
-    struct Rules {
-        var zones = true
-        var loads = true
-    }
-
-    let nodes: [Node]
-    let zoneCount: Int
-    /// Replicas per slot.
-    let replicas: Int
-    let slots: Int
-    let quota: Quota
-    private let circle: TokenCircle
-
     /// The nodes of slot s start at s × replicas, with the leader first.
-    var table: [Int32]
-    /// How many nodes each slot has so far.
-    var filled: [Int]
-    /// How many slots each node holds so far, and how many it leads.
-    var places: [Int]
-    var leaderships: [Int]
-    var relaxed = Targets.Relaxed()
-
+    let table: [Int32]
+    /// How many slots each node holds.
+    let places: [Int]
+    let relaxed: Targets.Relaxed
     /// The number of pinned replicas of each slot that has any.
-    private(set) var pinned: [Int: Int] = [:]
+    let pinned: [Int: Int]
 
     /// `replicas` is at least 1 and at most the number of nodes.
     /// - Parameter pins: the distinct nodes that come first in a slot. They count towards all quotas.
     init(nodes: [Node], circle: TokenCircle, slots: Int, replicas: Int, pins: [(slot: Int, nodes: [Int])] = []) {
-        self.nodes = nodes
-        self.circle = circle
-        self.slots = slots
-        self.replicas = replicas
-        zoneCount = (nodes.map(\.zone).max() ?? -1) + 1
-        quota = Quota(nodes: nodes, slots: slots, replicas: replicas)
-        table = Array(repeating: -1, count: slots * replicas)
-        filled = Array(repeating: 0, count: slots)
-        places = Array(repeating: 0, count: nodes.count)
-        leaderships = places
-
-        for pin in pins {
-            for node in pin.nodes.prefix(replicas) { assign(pin.slot, to: node) }
-            pinned[pin.slot] = filled[pin.slot]
+        let quota: Quota = Quota(nodes: nodes, slots: slots, replicas: replicas)
+        var (led, pinnedRows): ([[Int]], [[Int]: [Int]]) = (nodes.map { _ in [] }, [:])
+        // How many more slots each node may hold, and lead.
+        var (room, leaderRoom, pinned): ([Int], [Int], [Int: Int]) = (quota.places, quota.leaderships, [:])
+        for pin in pins where !pin.nodes.isEmpty && pinned[pin.slot] == nil {
+            let row: [Int] = Array(pin.nodes.prefix(replicas))
+            if row.count == 1 { led[row[0]].append(pin.slot) } else { pinnedRows[row, default: []].append(pin.slot) }
+            for node in row { room[node] -= 1 }
+            leaderRoom[row[0]] -= 1
+            pinned[pin.slot] = row.count
         }
-        for place in 0..<replicas {
-            for slot in 0..<slots where filled[slot] == place {
-                guard let node = walk(from: slot, under: Rules()) else { continue }
-                assign(slot, to: node)
+        for slot in 0..<slots where pinned[slot] == nil {
+            let leader: Int = circle.firstOwner(from: slot) { room[$0] > 0 && leaderRoom[$0] > 0 }
+            led[leader].append(slot)
+            room[leader] -= 1
+            leaderRoom[leader] -= 1
+        }
+        let blocks: [FollowerChoice.Block] =
+            pinnedRows.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+                FollowerChoice.Block($0.value.sorted(), at: $0.key)
+            }
+            + circle.order.map { FollowerChoice.Block(led[$0].sorted(), at: [$0]) }
+        let choice: FollowerChoice = FollowerChoice(for: blocks, nodes: nodes, order: circle.order, replicas: replicas, quota)
+        var table: [Int32] = Array(repeating: 0, count: slots * replicas)
+        for block in choice.blocks {
+            for slot in block.slots {
+                for (index, node) in block.nodes.enumerated() { table[slot * replicas + index] = Int32(node) }
             }
         }
-        placeLeftovers()
-    }
-
-    /// The first node clockwise of `slot` that may hold its next replica.
-    func walk(from slot: Int, under rules: Rules) -> Int? {
-        let count = circle.owners.count
-        var token = Int(circle.starts[slot])
-        for step in 0..<count {
-            // Before walking the whole circle, check that some node qualifies.
-            if step == 2 * nodes.count {
-                guard nodes.indices.contains(where: { mayHold(slot, $0, under: rules) }) else { return nil }
-            }
-            if token >= count { token = 0 }
-            let node = Int(circle.owners[token])
-            if mayHold(slot, node, under: rules) { return node }
-            token += 1
-        }
-        return nil
-    }
-
-    /// Whether `node` may hold the next replica of `slot`.
-    func mayHold(_ slot: Int, _ node: Int, under rules: Rules) -> Bool {
-        let place = filled[slot]
-        if rules.loads {
-            guard places[node] < quota.places[node] else { return false }
-            guard place > 0 || leaderships[node] < quota.leaderships[node] else { return false }
-        }
-        var inZone = 0
-        let zone = nodes[node].zone
-        let base = slot * replicas
-        for index in base..<(base + place) {
-            let holder = Int(table[index])
-            if holder == node { return false }
-            if nodes[holder].zone == zone { inZone += 1 }
-        }
-        // Every zone has one before any has two, and so on.
-        return !rules.zones || inZone <= place / zoneCount
-    }
-
-    mutating func assign(_ slot: Int, to node: Int) {
-        table[slot * replicas + filled[slot]] = Int32(node)
-        if filled[slot] == 0 { leaderships[node] += 1 }
-        filled[slot] += 1
-        places[node] += 1
+        (self.table, places, relaxed, self.pinned) = (table, choice.held, choice.relaxed, pinned)
     }
 }

@@ -1,4 +1,4 @@
-/// How many slots each node may hold and lead: ceil(1.10 × its fair share).
+/// How many slots each node may lead and hold: up to 1.10 times its fair share. It should hold at least 0.85 times that share.
 ///
 /// The fair share follows the node's weight, as far as distinct nodes and zones allow. A node in a small zone must take more,
 /// or replicas would share a zone. It takes at most twice its share (`zoneStretch`), so that a lone node in its own zone does
@@ -6,7 +6,9 @@
 struct Quota {
     private static let zoneStretch = 2
 
-    /// The most slots that each node may hold.
+    /// The fair share of the slots that each node holds, and its bounds.
+    let fair: [Int]
+    let placesMin: [Int]
     let places: [Int]
     /// The most slots that each node may lead.
     let leaderships: [Int]
@@ -27,6 +29,8 @@ struct Quota {
             })
         let leaderShares = Shares.divide(
             all, among: nodes.indices.map { .init(weight: nodes[$0].weight, atMost: shares[$0]) })
+        fair = shares.map { $0 / Shares.place }
+        placesMin = fair.map { $0 * 85 / 100 }
         places = shares.map { min(Shares.bound(of: $0), slots) }
         leaderships = leaderShares.map(Shares.bound)
     }

@@ -6,14 +6,13 @@ import TorcModel
 /// for bit.
 ///
 /// Only active nodes take part. Where they are fewer than the replicas, each slot has all of them; where
-/// there is none, no slot has any. Computing it takes 3 to 15 ms for up to 200 nodes, ten times that where
-/// zones are too unequal to be kept apart: do it once for a ring digest.
+/// there is none, no slot has any. Computing it takes about 20 ms for 200 nodes, so do it once for a ring digest.
 package struct Targets: Equatable, Sendable {
     /// How many slots could not be placed within the rules.
     package struct Relaxed: Hashable, Sendable {
         /// Slots with more replicas in one zone than necessary.
         package var zoneSlots = 0
-        /// Slots on a node that has more than 1.10 times its fair share.
+        /// By how many slots the nodes exceed 1.10 times their fair shares.
         package var loadSlots = 0
     }
 

@@ -14,15 +14,20 @@ struct TokenCircle {
     let owners: [Int32]
     /// For each slot the first token at or after its position; the number of tokens where there is none.
     let starts: [Int32]
+    /// All nodes, in the order of their first tokens. A new node leaves that of the others as it is.
+    let order: [Int]
 
     init(nodes: [(id: [UInt8], weight: Int)], slots: Int) {
         var tokens: [(position: UInt64, owner: Int32)] = []
         tokens.reserveCapacity(nodes.reduce(0) { $0 + $1.weight } * TokenCircle.tokensPerWeight)
+        var firsts: [Int] = []
         for (owner, node) in nodes.enumerated() {
+            firsts.append(tokens.count)
             TokenCircle.forEachPosition(id: node.id, count: node.weight * TokenCircle.tokensPerWeight) {
                 tokens.append(($0, Int32(owner)))
             }
         }
+        order = nodes.indices.sorted { tokens[firsts[$0]] < tokens[firsts[$1]] }
         // Two tokens at one position: the lower id first.
         tokens.sort { ($0.position, $0.owner) < ($1.position, $1.owner) }
         owners = tokens.map(\.owner)
@@ -36,6 +41,12 @@ struct TokenCircle {
             starts.append(Int32(next))
         }
         self.starts = starts
+    }
+
+    /// The first node clockwise of the slot that qualifies, or the very first if none does.
+    func firstOwner(from slot: Int, where qualifies: (Int) -> Bool) -> Int {
+        let clockwise: some Collection<Int> = owners.indices.lazy.map { Int(owners[(Int(starts[slot]) + $0) % owners.count]) }
+        return clockwise.first(where: qualifies) ?? clockwise.first ?? 0
     }
 
     /// A token's position: XXH3 of the id's bytes and the token's index, 32 bits little endian.

@@ -111,7 +111,7 @@ package final class Copier: OwnedByReplicator {
         fetch(.log(heldEpoch: replica.heldEpoch, position: replica.log.position), of: replica, from: source)
     }
 
-    /// Sources are tried in turn: the holder that a proposal names, the leader, the other members, then former members.
+    /// Sources are tried in turn: the holder that a proposal names, the leader, the other members, then former members. Each learner begins with another.
     private func nextSource(for replica: Replica) -> Member? {
         var candidates: [Member] = []
         if let accept = replica.acceptor.parked, replica.isHeld { candidates.append(accept.holder) }
@@ -122,7 +122,8 @@ package final class Copier: OwnedByReplicator {
         }
         candidates.removeAll { $0 == me || !isReachable($0) }
         guard !candidates.isEmpty else { return nil }
-        return candidates[replica.pullAttempts % candidates.count]
+        let rank: Int = replicator.targets(of: replica).filter { !replica.isMember($0) }.firstIndex(of: me) ?? 0
+        return candidates[(rank + replica.pullAttempts) % candidates.count]
     }
 
     func fetch(_ want: Fetch.Want, of replica: Replica, from source: Member) {

@@ -10,7 +10,7 @@ struct MigrationActivity {
     /// Longer than the pauses between merges, and than a merge that times out.
     private static let quietTime: Duration = .seconds(6)
     /// Copying the shards to a new member can take much longer than anything should wait.
-    private static let durationMax: Duration = .seconds(120)
+    static let durationMax: Duration = .seconds(120)
 
     private var beganAt: Instant = .zero
     private var decidedAt: Instant?

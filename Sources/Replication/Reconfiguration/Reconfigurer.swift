@@ -105,7 +105,8 @@ package final class Reconfigurer: OwnedByReplicator {
                 && !(wanted.contains(flow.member) && capacity.hasSpace(flow.member)
                     && flow.isReader == replicator.targets.readers.contains(flow.member))
         }
-        for member in wanted where member != me && leadership.flow(to: member) == nil && capacity.hasSpace(member) {
+        let invited: [Member] = awaitsMerge(replica) ? replicator.targets.readers : wanted
+        for member in invited where member != me && leadership.flow(to: member) == nil && capacity.hasSpace(member) {
             leadership.flows.append(replicator.flow(to: member, isMember: false))
         }
         guard let configuration = replica.shardConfiguration else { return }
@@ -113,6 +114,12 @@ package final class Reconfigurer: OwnedByReplicator {
             flow.isInvited = true
             send(.learn(configuration), to: flow.member.node)
         }
+    }
+
+    /// The thousands of shards of an upgraded ring merge first, so that few have to move.
+    private func awaitsMerge(_ replica: Replica) -> Bool {
+        replica.slotCount == 1 && replicator.isMigrating && now.since(replicator.startedAt) < MigrationActivity.durationMax
+            && replica.configuration?.members.allSatisfy(isAlive) == true
     }
 
     // MARK: The next configuration

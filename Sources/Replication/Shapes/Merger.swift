@@ -17,7 +17,7 @@ final class Merger: OwnedByReplicator {
     /// Each merge sends all configurations to all nodes. This is the pause after it, for each shard and node.
     private static let pause: Duration = .microseconds(7)
     private static let idleInterval: Duration = .seconds(1)
-    /// More shards than this in one group do not wait for stable targets. A migrated ring begins with thousands.
+    /// More shards than this in one group wait neither for stable targets nor for their move to them. A migrated ring begins with thousands.
     fileprivate static let patientShardsMax: Int = 32
 
     private var nextAt: Instant = .zero
@@ -55,23 +55,32 @@ final class Merger: OwnedByReplicator {
         let pause: Duration = Self.pause * (replicator.configurations.shards.count * (replicator.connectedPeers.count + 1))
         nextAt = now + (groups.count < led.count ? pause : max(pause, Self.idleInterval))
         for (_, group) in groups.sorted(by: { $0.key < $1.key }) where group.count >= shardsMin {
-            // The smallest go first, so that a growing union is not closed for every merge.
-            var ready: [Replica] = []
-            for replica in group.sorted(by: { $0.slotCount < $1.slotCount }) where ready.count <= Self.donorsMax {
-                if isReady(replica) { ready.append(replica) }
-            }
-            if ready.count > 1 { return begin(ready.sorted { $0.shard < $1.shard }) }
+            if case let ready = candidates(in: group), ready.count > 1 { return begin(ready.sorted { $0.shard < $1.shard }) }
         }
     }
 
-    /// True if the shard is where it belongs, and all its members are up to date.
-    private func isReady(_ replica: Replica) -> Bool {
+    /// The most shards of the group that could merge now. They have the same members.
+    private func candidates(in group: [Replica]) -> [Replica] {
+        var (ready, best): ([Set<Member>: [Replica]], (members: Set<Member>, count: Int)) = ([:], ([], 0))
+        // The smallest go first, so that a growing union is not closed for every merge.
+        for replica in group.sorted(by: { $0.slotCount < $1.slotCount }) where best.count <= Self.donorsMax {
+            guard isReady(replica, isCrowded: group.count > Self.patientShardsMax) else { continue }
+            let members: Set<Member> = Set(replica.configuration?.members ?? [])
+            ready[members, default: []].append(replica)
+            if let count = ready[members]?.count, count > best.count { best = (members, count) }
+        }
+        return ready[best.members] ?? []
+    }
+
+    /// True if all its members are up to date, and the shard is where it belongs or is one of too many to move.
+    private func isReady(_ replica: Replica, isCrowded: Bool) -> Bool {
         guard let leadership = replica.leadership, let members = replica.configuration?.members, now >= leadership.nextPlanAt,
             replica.epoch + 2 < EpochBudget.lastEpoch, !leadership.mustRenew,
-            replica.inheritedRequests?.sourceCount ?? 0 <= Self.inheritedSourcesMax
+            replica.inheritedRequests?.sourceCount ?? 0 <= Self.inheritedSourcesMax,
+            let preferred = replicator.targets.first(of: replica.firstSlot)
         else { return false }
-        return replicator.targets.first(of: replica.firstSlot).map { $0 == me || !fitness.mayLead($0.node) } == true
-            && replicator.targets.areMet(in: replica.firstSlot, by: members)
+        return (preferred == me || !fitness.mayLead(preferred.node) || !members.contains(preferred))
+            && (isCrowded || replicator.targets.areMet(in: replica.firstSlot, by: members))
             && members.allSatisfy(isAlive) && reconfigurer.mayReshape(replica, leadership)
     }
 

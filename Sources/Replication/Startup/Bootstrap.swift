@@ -5,6 +5,9 @@ import TorcWire
 
 /// Creates the shards of a new ring, or restores them from the store at a start.
 package final class Bootstrap: OwnedByReplicator {
+    /// True if this start has found the data folder in an earlier format.
+    private(set) var hasMigrated: Bool = false
+
     package let link: ReplicatorLink
     private let loading: DataLoading
     private let feedTail: FeedTail
@@ -89,6 +92,7 @@ package final class Bootstrap: OwnedByReplicator {
             try StoredShards.decoding(.progress(shard)) { () throws(DecodeError) in try replica(shard).restoreProgress(progress) }
         }
         guard !stored.migrated.isEmpty else { return }
+        hasMigrated = true
         notice(.info("the data folder is migrated to the present format"))
         // They reach the store in one batch, so a crash leaves either format whole.
         for shard in stored.migrated {

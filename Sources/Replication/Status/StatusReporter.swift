@@ -19,17 +19,19 @@ package final class StatusReporter: OwnedByReplicator {
     let forced: ForcedReconfiguration
     let reconfigurer: Reconfigurer
     let merger: Merger
+    private let bootstrap: Bootstrap
 
     init(
         _ link: ReplicatorLink, _ fitness: Fitness, _ capacity: Capacity, _ fullMember: FullMember, _ integrity: Integrity,
         _ supplier: Supplier, _ surplusCopies: SurplusCopies, _ copier: Copier, _ repairer: CopyRepairer,
         _ suspicions: Suspicions, _ budget: ChangeBudget, _ mergeRules: MergeRules, _ forced: ForcedReconfiguration,
-        _ reconfigurer: Reconfigurer, _ merger: Merger
+        _ reconfigurer: Reconfigurer, _ merger: Merger, _ bootstrap: Bootstrap
     ) {
         (self.link, self.fitness, self.capacity, self.fullMember) = (link, fitness, capacity, fullMember)
         (self.integrity, self.supplier, self.surplusCopies, self.copier) = (integrity, supplier, surplusCopies, copier)
         (self.repairer, self.suspicions, self.budget, self.mergeRules) = (repairer, suspicions, budget, mergeRules)
         (self.forced, self.reconfigurer, self.merger) = (forced, reconfigurer, merger)
+        self.bootstrap = bootstrap
     }
 
     /// The slots that wait, by pending step and then by reason. Only unsettled shards and those of suspected leaders can have any.
@@ -60,7 +62,7 @@ package final class StatusReporter: OwnedByReplicator {
         replicator.census.settle(replica.shard)
     }
 
-    /// Whether this node has complete copies of all its targets among `slots`, and so is ready.
+    /// Whether this node has complete copies of all its targets among `slots`, and so is ready. After an upgrade, its earlier copies suffice.
     package func holdsItsTargets(of slots: some Sequence<Slot>) -> Bool {
         slots.allSatisfy { slot in
             let shard: ShardID = replicator.shard(of: slot)
@@ -68,7 +70,7 @@ package final class StatusReporter: OwnedByReplicator {
             guard replicator.census.unsettled.contains(shard) else { return true }
             let replica = replica(shard)
             guard !replicator.isReader else { return replica.isComplete }
-            return !replicator.targets[slot].contains(me) || (replica.isMember(me) && replica.isComplete)
+            return !replicator.targets[slot].contains(me) || (replica.isMember(me) ? replica.isComplete : bootstrap.hasMigrated)
         }
     }
 

@@ -13,6 +13,7 @@ enum SimulatorCommand {
         switch arguments.dropFirst().first {
         case "membership": return parse(rest, MembershipCommand.flags, MembershipOptions(), MembershipCommand.run)
         case "targets": return parse(rest, TargetsCommand.flags, TargetsOptions(), TargetsCommand.run)
+        case "joins": return parse(rest, JoinsCommand.flags, JoinsCommand.Options(), JoinsCommand.run)
         case "transactions": return parse(rest, TransactionsCommand.flags, TransactionsCommand.Options(), TransactionsCommand.run)
         case "explain": return parse(rest, ExplainCommand.flags, RunOptions(), ExplainCommand.run)
         case "hunt": return parse(rest, HuntCommand.flags, HuntCommand.Options(), HuntCommand.run)

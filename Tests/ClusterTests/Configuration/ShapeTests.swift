@@ -349,7 +349,7 @@ final class ShapeTests: XCTestCase {
             answers += ring.send(ring.commands("set {db2}b 2", in: .zero), in: slots[1], to: ring.followers[0])
         }
         XCTAssertEqual(answers.map { DatabaseRing.text(of: ring.wait(for: $0)) }, ["+OK", "+OK"])
-        return run("get {db2}b")
+        return DatabaseRing.text(of: ring.ask(transaction("get {db2}b"), to: running[0]))
     }
 
     func test_pipeline_thatIsOpenAtASplit_keepsItsOrder() {

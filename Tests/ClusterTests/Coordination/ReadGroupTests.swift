@@ -121,9 +121,12 @@ final class ReadGroupTests: XCTestCase {
     /// They came with reads of slots whose other member is there.
     func test_whereOneSlotCannotBeConfirmed_theOthersAre() throws {
         nodes = TestNodes()
-        let hosts = nodes.makeRing(3, replicas: 2)
+        // The heavy node leads more slots than one other node has room for.
+        let keys = (0..<20).map { Array("key\($0)".utf8) }
+        let hosts = nodes.makeRing(3, replicas: 2, slots: keys.map(Slot.init(key:)).sorted()) {
+            if $0.member.node.text == "node1" { $0.weight = 2 }
+        }
         nodes.run(for: .seconds(3))
-        let keys = TestNodes.keys
         for key in keys { _ = nodes.ask(hosts[0], .add(5), key) }
         func members(_ key: [UInt8]) -> [NodeID] {
             hosts[0].node?.replicator.configuration(of: Slot(key: key))?.members.map(\.node) ?? []

@@ -61,10 +61,10 @@ final class HotKeyTests: XCTestCase {
     }
 
     func test_clients_onHotKeys_areAnsweredWellBeforeLibrariesResend() {
-        XCTAssertLessThan(longestWait(in: makeRing(), clients: 400, for: .seconds(10)), .seconds(3))
+        XCTAssertLessThan(longestWait(in: makeRing(), clients: 500, for: .seconds(10)), .seconds(3))
         #if DEFECTS
             let ring = makeRing { $0.replication.defect = .splitContendedGroups }
-            XCTAssertGreaterThan(longestWait(in: ring, clients: 400, for: .seconds(10)), .seconds(5))
+            XCTAssertGreaterThan(longestWait(in: ring, clients: 500, for: .seconds(10)), .seconds(5))
         #endif
     }
 

@@ -100,13 +100,14 @@ final class LongPartTests: XCTestCase {
 
     func test_commandThatOutlastsReservationsAndTimeouts_staysAtItsLeader_andKeepsOthersWaiting() {
         found { $0.serving.slicePause = .milliseconds(500) }
-        let (runs, began, answer) = (ring.counts.runs, ring.ring.nodes.now, begin("\(edit); incr \(a)"))
+        let (began, answer) = (ring.ring.nodes.now, begin("\(edit); incr \(a)"))
+        let before = ring.counts
         var write = ring.transaction("incr \(a)")
         write.spansSlots = false
         XCTAssertEqual(DatabaseRing.text(of: ring.run(write, from: a)), ":9")
         XCTAssertEqual(DatabaseRing.text(of: answer()), ":1 :8")
         XCTAssertGreaterThan(ring.ring.nodes.now.since(began), .seconds(3))
-        XCTAssertEqual([ring.counts.runs, ring.counts.retries], [runs, 0])
+        XCTAssertEqual([ring.counts.runs, ring.counts.retries], [before.runs, before.retries])
     }
 
     /// It adds 1 to a key that it does not declare, and scans the list in between.

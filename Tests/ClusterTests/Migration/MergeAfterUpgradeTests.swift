@@ -1,8 +1,10 @@
 import TorcAdmin
 import TorcBase
 import TorcInterface
+import TorcMembership
 import TorcModel
 import TorcRequests
+import TorcTestSupport
 import XCTest
 
 @testable import TorcCluster
@@ -34,6 +36,39 @@ final class MergeAfterUpgradeTests: XCTestCase {
         nodes.kill(nodes.hosts[2])
         XCTAssertTrue(nodes.run(until: { self.areAllReady }))
         XCTAssertFalse(areMerged)
+        XCTAssertEqual(keys.map { ring.value($0, in: Slot(key: $0)) }, keys)
+    }
+
+    /// Five nodes whose slots have today's leaders, and any two of the other nodes as followers.
+    private func startWithEarlierPlacement() throws {
+        ring = OldFolders(count: 5, slots: TestNodes.slots + [RingHistory.slot] + (0..<1_500).compactMap { Slot(10 * $0) })
+        for key in keys { ring.put(key, key, in: Slot(key: key)) }
+        let members = nodes.hosts.map(\.settings.member)
+        let targets = Targets(ring: Ring(members.map { RingRecord.sample($0.node.text, disk: $0.disk.rawValue) }), replicas: 3)
+        ring.placement = { slot in
+            var random = Random(seed: UInt64(slot.index))
+            return [targets[slot][0]] + members.filter { $0 != targets[slot][0] }.shuffled(using: &random).prefix(2)
+        }
+        try ring.start { ($0.layout, $0.evictAfter) = (.always, .seconds(600)) }
+    }
+
+    func test_shardsOfAnEarlierPlacement_mergeBeforeTheyMove() throws {
+        try startWithEarlierPlacement()
+        var invitations = 0
+        nodes.intercept = {
+            if case .learn = $0 { invitations += 1 }
+            return false
+        }
+        XCTAssertTrue(nodes.run(until: { self.ring.shardCounts.allSatisfy { $0 == 5 } }, within: .seconds(60)))
+        XCTAssertLessThan(invitations, 5 * 32 * 2, "each leader moves at most 32 shards, to two learners each")
+        XCTAssertEqual(keys.map { ring.value($0, in: Slot(key: $0)) }, keys)
+    }
+
+    func test_nodes_areReady_beforeTheyHaveCopiedTheirNewTargets() throws {
+        try startWithEarlierPlacement()
+        nodes.intercept = { if case .learn = $0 { true } else { false } }
+        XCTAssertTrue(nodes.run(until: { self.areAllReady }, within: .seconds(30)))
+        XCTAssertGreaterThan(ring.shardCounts[0], 5)
         XCTAssertEqual(keys.map { ring.value($0, in: Slot(key: $0)) }, keys)
     }
 

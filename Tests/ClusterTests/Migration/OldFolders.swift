@@ -14,6 +14,8 @@ import XCTest
 final class OldFolders {
     let nodes = TestNodes()
     let slots: [Slot]
+    /// The members of each slot. By default it has all nodes.
+    var placement: ((Slot) -> [Member])?
     private var tables: [Slot: [[UInt8]: Entry]] = [:]
     private var logs: [Slot: [LogEntry]] = [:]
     private var token: UInt64 = 1_000
@@ -72,7 +74,7 @@ final class OldFolders {
             for (name, entry) in tables[slot] ?? [:] { store.put(entry, key: name, in: slot) }
             for entry in logs[slot] ?? [] { store.append(entry, to: slot.shard) }
             let rotated = Array(members[(index % members.count)...] + members[..<(index % members.count)])
-            store.setMeta(.shard(slot.shard), to: Self.record(members: rotated, hasFlags: hasFlags))
+            store.setMeta(.shard(slot.shard), to: Self.record(members: placement?(slot) ?? rotated, hasFlags: hasFlags))
             var tally = Tally(of: slot)
             for (name, entry) in tables[slot] ?? [:] where entry.version <= Self.commit { tally.add(entry, key: name) }
             store.setMeta(.progress(slot.shard), to: Self.progress(tally))

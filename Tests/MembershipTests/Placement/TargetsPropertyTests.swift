@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import TorcTestSupport
 import XCTest
@@ -22,8 +23,10 @@ final class TargetsPropertyTests: XCTestCase {
             let least = Self.slots / Double(size + 1)
             let leastPlaces = least * Double(large.replicas)
             let firsts = Double(moved.firsts) / least
-            XCTAssertLessThanOrEqual(Double(moved.arrivals), 1.25 * leastPlaces, "\(size) + 1 nodes")
-            XCTAssertLessThanOrEqual(Double(moved.departures), 1.25 * leastPlaces, "\(size + 1) - 1 nodes")
+            // A slot with a new leader gets new followers too, so the ratio approaches 5/3 of that of the leaders.
+            let ratioMax = size <= 12 ? 1.6 : 5 / 3 * max(firsts, 1.1)
+            XCTAssertLessThanOrEqual(Double(moved.arrivals), ratioMax * leastPlaces, "\(size) + 1 nodes")
+            XCTAssertLessThanOrEqual(Double(moved.departures), ratioMax * leastPlaces, "\(size + 1) - 1 nodes")
             XCTAssertLessThanOrEqual(firsts, size < 50 ? 1.25 : 1.5, "\(size) + 1 nodes")
             if size < 50 { firstsUpTo50.append(firsts) }
         }
@@ -40,8 +43,42 @@ final class TargetsPropertyTests: XCTestCase {
             let moved = Moves(from: before, to: after)
             XCTAssertEqual(after.placesHeld(by: record.node), 0)
             XCTAssertLessThanOrEqual(
-                Double(moved.arrivals), 1.25 * Self.slots * Double(Self.replicas) / 6, "\(record.node)")
+                Double(moved.arrivals), 1.6 * Self.slots * Double(Self.replicas) / 6, "\(record.node)")
             XCTAssertLessThanOrEqual(Double(moved.firsts), 1.15 * Self.slots / 6, "\(record.node)")
+        }
+    }
+
+    func test_equalNodes_leadOneShardEach() {
+        for (size, replicas) in [(4, 3), (5, 3), (6, 3), (12, 3), (50, 3), (4, 2), (7, 5)] {
+            for zone in [{ _ in "" }, { "zone-\($0)" }] as [(Int) -> String] {
+                XCTAssertEqual(Targets(ring: .sample(size, zone: zone), replicas: replicas).groupCount, size)
+            }
+        }
+    }
+
+    func test_twelveNodes_mostPairsOfDeadOnes_stopNoShard() {
+        let targets = targets(12)
+        let pairs = Set(Slot.all.map { targets[$0] }).flatMap { row in row.map { left in Set(row.filter { $0 != left }) } }
+        XCTAssertEqual(Set(pairs).count, 24, "of 66")
+    }
+
+    func test_anyZonesAndWeights_giveFewShards_withinTheBoundsOfEachShare() {
+        var random = Random(seed: 90)
+        for round in 0..<40 {
+            let size = Int.random(in: 4...30, using: &random)
+            let (zoneCount, weightMax) = (Int.random(in: 1...5, using: &random), UInt16.random(in: 1...4, using: &random))
+            let replicas = Int.random(in: 2...min(5, size), using: &random)
+            let weights = (0..<size).map { _ in UInt16.random(in: 1...weightMax, using: &random) }
+            let ring = Ring((0..<size).map { .sample("n\(round)-\(10 + $0)", zone: "z\($0 % zoneCount)", weight: weights[$0]) })
+            let targets = Targets(ring: ring, replicas: replicas)
+            let nodes = weights.indices.map { Placement.Node(weight: Int(weights[$0]), zone: $0 % zoneCount) }
+            let quota = Quota(nodes: nodes, slots: Slot.count, replicas: replicas)
+            XCTAssertLessThanOrEqual(targets.groupCount, 3 * size, "round \(round)")
+            XCTAssertTrue(Slot.all.allSatisfy { Set(targets[$0]).count == replicas }, "round \(round)")
+            for (record, fair) in zip(ring.records, quota.fair) {
+                let ratio = Double(targets.placesHeld(by: record.node)) / Double(fair)
+                XCTAssertTrue((0.75...1.11).contains(ratio), "round \(round), \(record.node): \(ratio)")
+            }
         }
     }
 

@@ -15,7 +15,7 @@ final class FullMemberTests: XCTestCase {
         var world: World { ring.world }
         var slot: Slot { world.slots[0] }
         var leader: Int { world.node(named: world.checks.model(of: slot)!.latest!.primary.node)!.number }
-        /// The first leader, then the others.
+        /// The first leader, then the others. The last is its successor.
         private(set) var nodes: [Int] = []
 
         init(seed: UInt64 = 1, defect: Defect? = nil, comparesInManyChunks: Bool = false, comparesDigestsRarely: Bool = false) {
@@ -26,7 +26,8 @@ final class FullMemberTests: XCTestCase {
                     if comparesDigestsRarely { $0.replication.antiEntropyInterval = .seconds(60) }
                 })
             world.run(for: .seconds(2))
-            nodes = (0..<3).map { (leader + $0) % 3 }
+            let targets = ring[leader].process!.replicator.targets[slot]
+            nodes = [0, 2, 1].map { world.node(named: targets[$0].node)!.number }
         }
 
         func keys(at node: Int) -> UInt64? { ring[node].process?.replicator.replica(slot).keys }

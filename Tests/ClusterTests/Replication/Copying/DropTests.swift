@@ -1,3 +1,4 @@
+import TorcBase
 import TorcModel
 import XCTest
 
@@ -32,8 +33,8 @@ final class DropTests: XCTestCase {
         host.node?.replicator.replica(slot).isMember(host.settings.member) == true
     }
 
-    /// One member of a slot has a copy that differs when another one leaves.
-    /// - Returns: how many different copies there are once that has left.
+    /// One member of a slot has a copy that differs when another one leaves, and the first comparisons are lost.
+    /// - Returns: how many different copies there are once that has dropped its own.
     private func copiesAfterALeave(_ change: (inout NodeSettings) -> Void = { _ in }) throws -> Int {
         let ring = ring(change)
         for slot in TestNodes.slots {
@@ -41,11 +42,15 @@ final class DropTests: XCTestCase {
                 let spoilt = ring.first(where: { isMember($0, of: slot) && !isPrimary($0, of: slot) && $0 !== left })
             else { continue }
             spoilt.spoil(slot, by: "x")
+            let comparedFrom = nodes.now + .seconds(3)
+            nodes.intercept = { [nodes] in if case .vouch = $0 { nodes.now < comparedFrom } else { false } }
             nodes.turn(left) { $0.leave() }
+            XCTAssertTrue(nodes.run(until: { left.node?.replicator.replica(slot).holding != .whole }))
+            let digests = Set(ring.filter { $0 !== left && isMember($0, of: slot) }.compactMap { $0.digest(of: slot) })
             XCTAssertTrue(nodes.run(until: { left.exitCode != nil }))
             XCTAssertEqual(left.exitCode, 0)
             XCTAssertTrue(left.notices.contains { $0.contains("with equal digests") })
-            return Set(ring.filter { $0 !== left && isMember($0, of: slot) }.compactMap { $0.digest(of: slot) }).count
+            return digests.count
         }
         XCTFail("no slot with two backups")
         return 0
@@ -67,9 +72,9 @@ final class DropTests: XCTestCase {
 
     /// Nobody can tell who is wrong: the one copy that differs is kept.
     func test_leave_withACopyThatDiffersFromAllOthers_isGivenUpWithItsDataKept() throws {
-        let ring = ring { $0.leaveTimeout = .seconds(4) }
+        let ring = ring { ($0.leaveTimeout, $0.layout) = (.seconds(4), .always) }
         let left = ring[3]
-        let slot = try XCTUnwrap(TestNodes.slots.first { isMember(left, of: $0) })
+        let slot = try XCTUnwrap(TestNodes.slots.first { isMember(left, of: $0) && !isPrimary(left, of: $0) })
         left.spoil(slot, by: "x")
         nodes.turn(left) { $0.leave() }
         let isSaid = nodes.run(until: {
@@ -78,7 +83,7 @@ final class DropTests: XCTestCase {
         XCTAssertTrue(isSaid, "\(left.node?.status().waiting ?? [])")
         XCTAssertTrue(nodes.run(until: { left.exitCode != nil }))
         XCTAssertEqual(left.exitCode, 3)
-        XCTAssertTrue(left.notices.contains { $0.contains("1 slots are not safe elsewhere yet (drop of 1 slot (\(slot))") })
+        XCTAssertTrue(left.notices.contains { $0.contains("2 slots are not safe elsewhere yet (drop of 2 slots (\(slot), ") })
         XCTAssertNotNil(left.store.entry(in: slot, key: Array("spoilt".utf8)))
     }
 
