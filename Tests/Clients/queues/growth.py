@@ -2,6 +2,7 @@
 import argparse
 import concurrent.futures
 import contextlib
+import functools
 import os
 import signal
 import statistics
@@ -20,7 +21,9 @@ LOADS = [('SET, pipeline 16', SET, 50, 16, 40_000), ('SET, pipeline 16', SET, 1,
          ('MGET of 10', MGET, 50, 1, 5_000), ('MGET of 10', MGET, 1, 1, 600), ('MSET of 10', MSET, 50, 1, 3_000), ('MSET of 10', MSET, 1, 1, 200),
          ('a script on 3 hot keys', HOT, 50, 1, 4_000)]
 CONNECTIONS_PER_NODE = 16
-CAPACITY_REQUESTS = 36_000
+# The name, the command, the pipeline, and requests.
+CAPACITY_LOADS = [('GET', GET, 1, 36_000), ('SET', SET, 1, 36_000), ('GET, pipeline 16', GET, 16, 153_600),
+                  ('SET, pipeline 16', SET, 16, 76_800), ('MSET of 10', MSET, 1, 9_600)]
 
 
 def ring_of(binaries, count): return contextlib.closing(processes.Ring(binaries, count, '-fsync', 'always', storage='rocksdb'))
@@ -57,21 +60,30 @@ def print_speed(binaries, runs):
             print(f'| {item.name}, jobs that ran | |', ' '.join(f'{rate:,.0f} | |' for rate, in results), flush=True)
 
 
-def busiest(ring, command):
-    """The CPU of the busiest node and of all nodes for one request, in microseconds, with clients at every node."""
-    before, share = [node.processor_seconds() for node in ring.nodes], CAPACITY_REQUESTS // len(ring.nodes)
+def loop_seconds(node):
+    with open(f'/proc/{node.pid}/task/{node.pid}/schedstat') as file: return int(file.read().split()[0]) / 1e9
+
+
+def busiest(ring, command, pipeline, requests):
+    """The CPU of the busiest event loop for one request of the ring, in microseconds, with clients at every node."""
+    before, share = [loop_seconds(node) for node in ring.nodes], requests // len(ring.nodes)
     with concurrent.futures.ThreadPoolExecutor(len(ring.nodes)) as pool:
-        list(pool.map(lambda entry: benchmark(ring, entry, 0, command, CONNECTIONS_PER_NODE, 1, share), ring.nodes))
-    used = [(node.processor_seconds() - start) / CAPACITY_REQUESTS * 1e6 for node, start in zip(ring.nodes, before, strict=True)]
-    return max(used), sum(used)
+        list(pool.map(lambda entry: benchmark(ring, entry, 0, command, CONNECTIONS_PER_NODE, pipeline, share), ring.nodes))
+    return [max(loop_seconds(node) - start for node, start in zip(ring.nodes, before, strict=True)) / requests * 1e6]
 
 
 def print_capacity(binaries, runs):
-    print('\n| nodes | SET: busiest node | all nodes | GET: busiest node | all nodes |\n' + '|---' * 5 + '|')
-    for count in 3, 6, 12:
-        with ring_of(binaries, count) as ring:
-            results = medians(runs, [lambda command=command, ring=ring: busiest(ring, command) for command in (SET, GET)])
-        print('|', ' | '.join([str(count), *(f'{cpu:,.0f} µs' for side in results for cpu in side)]), '|', flush=True)
+    """Capacity is the busiest loop's CPU on three nodes, divided by that on the larger ring."""
+    print('\n|', ' | '.join(['nodes', 'shards', *(name for name, *_ in CAPACITY_LOADS)]), '|\n' + '|---' * (len(CAPACITY_LOADS) + 2) + '|')
+    with ring_of(binaries, 3) as three:
+        for count in 4, 6, 12:
+            with ring_of(binaries, count) as larger:
+                larger.await_settled(300)
+                cells = [count, larger.nodes[0].status()['ring']['shards']]
+                for _, *load in CAPACITY_LOADS:
+                    (small,), (large,) = medians(runs, [functools.partial(busiest, ring, *load) for ring in (three, larger)])
+                    cells.append(f'{small / large:.2f}')
+            print('|', ' | '.join(map(str, cells)), '|', flush=True)
 
 
 def main():

@@ -37,7 +37,7 @@ SCENARIOS: dict[str, Local | Delegated] = {
                           'half_broken.measure', '-stores 3 delay', setup='clients test_degraded redis', prefix='unshare --net --mount'),
     'flush': Local('FLUSHDB and FLUSHALL', 'flush'),
     'gateway': Local("a gateway's start, memory and throughput", 'gateway', setup='clients'),
-    'growth': Delegated('five nodes beside three, and the busiest node of 3, 6 and 12 (8 minutes)', 'queues.growth', '-runs 1',
+    'growth': Delegated('five nodes beside three, and the capacity of 4, 6 and 12 (8 minutes)', 'queues.growth', '-runs 1',
                         setup='clients', has_bin_flag=False),
     'handover': Local('how long clients wait when nodes fail, join and leave', 'handover'),
     'import': Local('torc import and export, beside a Redis replica', 'migration'),
